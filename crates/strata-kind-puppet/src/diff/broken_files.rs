@@ -1,7 +1,7 @@
-//! Finds the new errors in changed files that need no host to show them.
+//! Reports the new errors in changed files, even if no compared host uses those files.
 //!
-//! r10k deploys nothing if the Puppetfile is not valid Ruby. A syntax error or an unknown type fails the first
-//! host that gets its class, which may be long after the change.
+//! This is the last step of a diff between revisions. r10k deploys nothing if the Puppetfile is not valid Ruby.
+//! A syntax error or an unknown type fails the first host that gets its class, which may be long after the change.
 
 use std::path::Path;
 
@@ -11,26 +11,39 @@ use strata_puppet::dependencies::PUPPETFILE;
 use strata_puppet::{Language, NameKind, UnknownName};
 use strata_site::diff::change::host_fails;
 use strata_site::diff::ledger::from_root;
-use strata_site::diff::{Differences, Kind, Remainder, RemainderKind};
+use strata_site::diff::{Differences, Ledger, Remainder, RemainderKind};
 use strata_site::model::parallel;
 use strata_site::model::state::is_among;
 
-use super::catalogs::changes::of_resources;
+use super::catalogs::changes::{is_failure, of_resources};
 use super::tree_changes::TreeChanges;
+use super::{is_manifest, remainder, site_pairs};
 use crate::Site;
 use crate::code::puppetfile;
 
+/// Adds the new errors of the changed code and of the changed Puppetfiles to `found`.
+pub(super) fn add_errors(files: &TreeChanges<'_>, found: &mut Differences, ledger: &Ledger<'_>) {
+    // A failing host has most likely met the same error, and says more about it.
+    let has_failure =
+        of_resources(found).any(is_failure) || found.remainders.iter().any(Remainder::is_error);
+    // A diff of selected hosts is not about the classes of the other hosts.
+    if !has_failure && !ledger.others_may_change() {
+        add_syntax_errors(files, found);
+        add_unknown_types(files, found);
+    }
+    add_puppetfiles(files, found);
+}
+
 /// Adds an error for each changed Puppetfile that Ruby could parse before, and now cannot.
-pub(super) fn add_puppetfiles(files: &TreeChanges<'_>, found: &mut Differences) {
+fn add_puppetfiles(files: &TreeChanges<'_>, found: &mut Differences) {
     for path in &files.changes.changed {
         let file = Path::new(path);
-        let Some(directory) = file.parent().filter(|_| file.ends_with(PUPPETFILE)) else {
+        if !file.ends_with(PUPPETFILE) {
             continue;
-        };
-        // A Puppetfile elsewhere is that of a test or an example.
-        let Some(sites) = sites(files).find(|sites| is_inside(sites.new, directory)) else {
-            continue;
-        };
+        }
+        // A Puppetfile that is not in or above an environment belongs to a test or an example.
+        let mut pairs = site_pairs(files.fleets);
+        let Some(sites) = pairs.find(|sites| is_beside_or_above(file, sites.new)) else { continue };
         let name = from_root(path, files.changes).to_string_lossy().replace('\\', "/");
         if let Some(error) = puppetfile::syntax_error(&sites.new.tree, path, &name)
             && puppetfile::syntax_error(&sites.old.tree, path, &name).is_none()
@@ -40,23 +53,11 @@ pub(super) fn add_puppetfiles(files: &TreeChanges<'_>, found: &mut Differences) 
     }
 }
 
-/// Adds the errors that are new in the changed code, unless the diff has a failure already.
-pub(super) fn add_code(files: &TreeChanges<'_>, found: &mut Differences) {
-    // A failing host has most likely met the error, and says more.
-    let has_failure =
-        of_resources(found).any(|change| change.may_break() || change.edit.kind == Kind::Fails);
-    if has_failure || found.remainders.iter().any(Remainder::is_error) {
-        return;
-    }
-    add_syntax_errors(files, found);
-    add_unknown_types(files, found);
-}
-
 /// Adds an error for each changed manifest or template that Puppet now refuses, unless it did so before.
 fn add_syntax_errors(files: &TreeChanges<'_>, found: &mut Differences) {
     let names: Vec<_> = files.pending.values().map(|file| file.name.as_str()).collect();
     let mut reported = Vec::new();
-    for sites in sites(files) {
+    for sites in site_pairs(files.fleets) {
         let broken = parallel::map_deep(&names, |name| {
             let language = sites.new.code.language_of_own_file(name)?;
             let error = sites.new.code.syntax_error(name, language)?;
@@ -75,7 +76,7 @@ fn add_syntax_errors(files: &TreeChanges<'_>, found: &mut Differences) {
     }
 }
 
-/// Whether one of the changed files had this syntax error, and is gone.
+/// Whether a deleted file had the same syntax error, so that the broken code has only moved.
 fn has_moved(
     sites: OldAndNew<&Site>,
     changed: &[&str],
@@ -92,12 +93,12 @@ fn has_moved(
 fn add_unknown_types(files: &TreeChanges<'_>, found: &mut Differences) {
     let mut names = Vec::new();
     for (path, file) in &files.pending {
-        if Path::new(path).extension() == Some("pp".as_ref()) {
+        if is_manifest(path) {
             names.push(file.name.as_str());
         }
     }
     let mut reported = Vec::new();
-    for sites in sites(files) {
+    for sites in site_pairs(files.fleets) {
         let new = unknown_types(sites.new, &names);
         if new.is_empty() {
             continue;
@@ -116,16 +117,11 @@ fn add_unknown_types(files: &TreeChanges<'_>, found: &mut Differences) {
     }
 }
 
-fn sites<'t>(files: &TreeChanges<'t>) -> impl Iterator<Item = OldAndNew<&'t Site>> + use<'t> {
-    let OldAndNew { old, new } = files.fleets;
-    old.parts.iter().zip(&new.parts).map(|(old, new)| OldAndNew { old: &old.site, new: &new.site })
-}
-
-/// Whether the environment of a site is in a directory, or is that directory.
-fn is_inside(site: &Site, directory: &Path) -> bool {
+/// Whether a file is in the directory of a site's environment, or in a directory above it.
+fn is_beside_or_above(file: &Path, site: &Site) -> bool {
     let files = site.tree.files();
     let environment = files.identity(&site.tree.layout().environment_directory(files));
-    Path::new(&environment).starts_with(directory)
+    file.parent().is_some_and(|directory| Path::new(&environment).starts_with(directory))
 }
 
 /// Lists the unknown types in some files, each with the name of its file.
@@ -142,7 +138,7 @@ fn unknown_types<'n>(site: &Site, files: &[&'n str]) -> Vec<(&'n str, UnknownNam
     types
 }
 
-/// Whether a module that the repository lacks may have a type.
+/// Whether an unknown type may come from a module that only the Puppet server has.
 fn may_be_on_server(sites: OldAndNew<&Site>, unknown: &UnknownName) -> bool {
     if unknown.kind == NameKind::OfUnlistedModule {
         return may_have_module(sites, &unknown.name);
@@ -182,6 +178,7 @@ fn may_have_module(sites: OldAndNew<&Site>, module: &str) -> bool {
         || sites.old.code.texts().any(|text| text.to_ascii_lowercase().contains(&prefix))
 }
 
+/// Adds an error under the heading of its file.
 fn add_error(found: &mut Differences, site: &Site, file: &str, error: Diagnostic) {
     let change = host_fails(error, site.sources());
     if let Some(last) = found.remainders.last_mut()
@@ -190,10 +187,5 @@ fn add_error(found: &mut Differences, site: &Site, file: &str, error: Diagnostic
     {
         return last.changes.push(change);
     }
-    found.remainders.push(Remainder {
-        kind: RemainderKind::Error,
-        subject: file.to_owned(),
-        readers: Vec::new(),
-        changes: vec![change],
-    });
+    found.remainders.push(remainder::new(RemainderKind::Error, file.to_owned(), vec![change]));
 }

@@ -1,36 +1,26 @@
 //! Tells whether two hosts read the same data for a key, even if they read it from different files.
 //!
+//! A diff between two hosts uses this to report gaps only for the keys whose inputs differ.
+//!
 //! A *question* is the lookup of one key for all hosts. Its inputs are the values and the lookup options
 //! of that key, and of every key that the tokens in those values refer to.
 
 use std::collections::BTreeSet;
 
 use strata_site::model::HostId;
-use strata_value::{Entry, Key, Value};
+use strata_value::{Key, Value};
 
+use super::unchanged::options_entry;
 use crate::question::{Question, reads};
 
 /// The part of a question's inputs that one host reads.
 pub(super) struct HostInputs<'q> {
     question: &'q Question<'q>,
     host: HostId,
-    /// The values and the options, in search order. `None` is unknown data.
-    written: Vec<Option<WrittenEntry<'q>>>,
+    /// The entries with the values and the options, in search order. `None` is unknown data.
+    written: Vec<Option<(Key, &'q Value)>>,
     /// The variables in the tokens of those values.
     pub variables: BTreeSet<&'q str>,
-}
-
-/// An entry of a data file, without its location.
-#[derive(PartialEq)]
-struct WrittenEntry<'q> {
-    key: Key,
-    value: &'q Value,
-}
-
-impl<'q> WrittenEntry<'q> {
-    fn of(entry: &'q Entry) -> Self {
-        Self { key: entry.key, value: &entry.value }
-    }
 }
 
 impl<'q> HostInputs<'q> {
@@ -47,15 +37,14 @@ impl<'q> HostInputs<'q> {
                     written.push(None);
                     continue;
                 };
-                written.push(Some(WrittenEntry::of(definition.entry)));
+                written.push(Some((definition.entry.key, &definition.entry.value)));
                 for variable in &definition.tokens.variables {
                     variables.insert(variable.name.as_str());
                 }
             }
             for &link in &key.options {
                 if reads(site, host, link) {
-                    let options = site.options_entry(link);
-                    written.push(options.map(|options| WrittenEntry::of(options.written())));
+                    written.push(options_entry(site, link).map(|entry| (entry.key, &entry.value)));
                 }
             }
         }

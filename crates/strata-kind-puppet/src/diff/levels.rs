@@ -58,23 +58,11 @@ fn encrypted_levels(site: &Site) -> Vec<&Level> {
 
 /// Whether some old levels read files of `level`, but none of them with the same options.
 fn has_new_options(level: &Level, old_levels: &[&Level]) -> bool {
-    let mut was_read = false;
-    for old in old_levels {
-        if share_a_path(old, level) {
-            if old.has_same_options(level) {
-                return false;
-            }
-            was_read = true;
-        }
-    }
-    was_read
+    let earlier: Vec<_> = old_levels.iter().filter(|old| share_a_path(old, level)).collect();
+    !earlier.is_empty() && !earlier.iter().any(|old| old.has_same_options(level))
 }
 
 fn share_a_path(old: &Level, new: &Level) -> bool {
-    for (old_path, _) in old.paths() {
-        if new.paths().any(|(new_path, _)| new_path == old_path) {
-            return true;
-        }
-    }
-    false
+    let old_paths: Vec<_> = old.paths().map(|(path, _)| path).collect();
+    new.paths().any(|(path, _)| old_paths.contains(&path))
 }

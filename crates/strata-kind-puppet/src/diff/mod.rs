@@ -9,7 +9,7 @@
 //!
 //! 1. `unchanged` finds that only the key `users` has other inputs.
 //! 2. `sites` looks it up on both sides, once for the web servers and once for the other hosts.
-//! 3. `compare` reduces each pair of values to *edits*. Here both give the one edit of Ann's shell.
+//! 3. In `strata_site::diff`, `compare` reduces each pair of values to *edits*. Both pairs give one edit: Ann's shell.
 //! 4. `tally` joins equal edits and their hosts, and `fold` joins edits that differ only by a host's name.
 //! 5. Edits that reach the same hosts form a [`Group`].
 //!
@@ -34,4 +34,42 @@ mod unchanged;
 mod unevaluated;
 mod used_secrets;
 
+use std::path::Path;
+
+use strata_files::OldAndNew;
+use strata_site::model::HostId;
+
+use crate::{Fleet, Site};
 pub(crate) use unchanged::is_same_order;
+
+impl Fleet {
+    /// Lists one site for each tree that the hosts read.
+    fn sites(&self) -> impl Iterator<Item = &Site> {
+        self.parts.iter().map(|part| &part.site)
+    }
+
+    fn site_of(&self, host: HostId) -> &Site {
+        let (part, _) = self.place(host);
+        &part.site
+    }
+}
+
+impl Site {
+    /// Whether a level gets its values from a Ruby function that Strata runs.
+    fn has_level_in_ruby(&self) -> bool {
+        self.interpreted_levels().next().is_some()
+    }
+}
+
+/// Pairs the old and the new site of each tree.
+fn site_pairs(fleets: OldAndNew<&Fleet>) -> impl Iterator<Item = OldAndNew<&Site>> {
+    fleets.old.sites().zip(fleets.new.sites()).map(|(old, new)| OldAndNew { old, new })
+}
+
+fn is_manifest(path: impl AsRef<Path>) -> bool {
+    path.as_ref().extension().is_some_and(|extension| extension == "pp")
+}
+
+fn has_directory(path: &str, name: &str) -> bool {
+    path.split('/').any(|part| part == name)
+}

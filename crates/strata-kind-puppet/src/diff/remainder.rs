@@ -1,14 +1,16 @@
-//! Adds the *remainders* to a diff: the parts of a change that no host shows. With them, a diff never says less than git.
+//! Shows changed files as they are written, where the compared hosts do not show the effect of the change.
+//!
+//! A *remainder* is a section of a diff that belongs to no compared host. With remainders, a diff never says less
+//! than git. They are added after the keys and the catalogs were compared.
 //!
 //! A changed data file is shown by its keys, and any other file by its lines. No evaluation has marked the secrets
 //! in them, so [`WrittenSecrets`] finds those.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::collections::BTreeSet;
 
-use hashbrown::{HashMap, HashSet};
-use strata_files::{DiffSide, OldAndNew};
-use strata_hiera::index::Reader;
+use hashbrown::HashSet;
+use strata_files::OldAndNew;
+use strata_site::diff::change::edit_without_values;
 use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::{
     Change, Diff, Differences, Edit, Effect, Excerpt, Gap, Kind, Ledger, Remainder, RemainderKind,
@@ -19,60 +21,67 @@ use strata_site::model::{HostId, State};
 use strata_site::secrets::PublishingFilter;
 use strata_value::{Key, Map, Value};
 
+use super::catalogs::changes::of_resources;
 use super::tree_changes::TreeChanges;
 use super::unevaluated::WrittenSecrets;
-use crate::diff::gaps;
+use super::{gaps, is_manifest};
 use crate::secrets::published::add_written;
 use crate::{Fleet, Site};
 
 /// A larger file is only named.
 const MAX_BYTES: usize = 1 << 20;
 
+/// Returns a remainder that lists no samples as its readers.
+pub(super) const fn new(kind: RemainderKind, subject: String, changes: Vec<Change>) -> Remainder {
+    Remainder { kind, subject, readers: Vec::new(), changes }
+}
+
 /// Adds the changed keys and lines whose effect the comparison has not found.
 ///
-/// `idle` lists the files of code that have changed no typical host.
+/// `idle_code` lists the files of code that have changed no typical host.
+/// `readers_of` lists the samples that read a file.
 pub(super) fn add_texts(
     files: &TreeChanges<'_>,
-    idle: &[&str],
+    idle_code: &[&str],
     readers_of: &dyn Fn(&str) -> Vec<HostId>,
     ledger: &Ledger<'_>,
     found: &mut Differences,
 ) {
     let is_vague = has_only_doubts(files, found);
     let listed = listed_keys(found, ledger);
-    let secrets = WrittenSecrets::new(fleets_of(files));
+    let written = WrittenFiles::new(files);
     let mut changes = Vec::new();
     let mut readers = BTreeSet::new();
 
-    for (path, name) in &files.data {
-        let is_open = is_vague || ledger.has_gap(path, &[gaps::LEVEL, gaps::VARIABLE]);
-        if !is_open && found.unknown.is_empty() || listed.contains(WHOLE_HOST) {
+    for path in files.data.keys() {
+        let shows_all_keys = is_vague || ledger.has_gap(path, &[gaps::LEVEL, gaps::VARIABLE]);
+        let shows_some_keys = shows_all_keys || !found.unknown.is_empty();
+        // An edit of a whole host, such as a broken layer, stands for all keys.
+        if !shows_some_keys || listed.contains(WHOLE_HOST) {
             continue;
         }
         let is_wanted =
-            |key: &str| (is_open || found.unknown.contains(key)) && !listed.contains(key);
-        let of_file = changed_values(files, &secrets, path, name, is_wanted);
+            |key: &str| (shows_all_keys || found.unknown.contains(key)) && !listed.contains(key);
+        let of_file = written.changed_values(path, is_wanted);
         if !of_file.is_empty() {
             readers.extend(readers_of(path));
         }
         changes.extend(of_file);
     }
 
-    let renamed = renamed_file(files);
+    let renamed = renamed_manifest(files);
     for (path, file) in &files.pending {
-        // The loop above has the data files, and a trial has shown the unreached lines.
-        if file.gap == gaps::VARIABLE
-            || found.resources.is_none()
-            || ledger.has_gap(path, &[Gap::UNREACHED])
-        {
+        // The loop above shows the data files, and lines that no sample reaches have their own remainder.
+        let is_shown = file.gap == gaps::VARIABLE || ledger.has_gap(path, &[Gap::UNREACHED]);
+        if is_shown || found.resources.is_none() {
             continue;
         }
         let has_gap =
             ledger.has_gap(path, &[gaps::CODE, gaps::TEMPLATE, Gap::FILE, Gap::PRIVATE_DATA]);
-        if is_vague || has_gap || idle.contains(path) {
-            changes.push(match &renamed {
-                Some(paths) if paths.new == *path => renamed_lines(files, &secrets, *paths),
-                _ => changed_lines(files, &secrets, path, &file.name, &|_| true),
+        if is_vague || has_gap || idle_code.contains(path) {
+            changes.push(match renamed {
+                Some(paths) if paths.new == *path => written.renamed_lines(paths),
+                _ => written.changed_lines(path, &file.name, &|_| true),
             });
             readers.extend(readers_of(path));
         }
@@ -80,41 +89,29 @@ pub(super) fn add_texts(
 
     if is_vague && listed.is_empty() {
         for (path, name) in &files.hierarchies {
-            changes.push(changed_lines(files, &secrets, path, name, &|_| true));
+            changes.push(written.changed_lines(path, name, &|_| true));
         }
     }
     if !changes.is_empty() {
-        found.remainders.push(Remainder {
-            kind: RemainderKind::Text,
-            subject: String::new(),
-            readers: Vec::from_iter(readers),
-            changes,
-        });
+        let texts = new(RemainderKind::Text, String::new(), changes);
+        found.remainders.push(Remainder { readers: Vec::from_iter(readers), ..texts });
     }
-}
-
-fn fleets_of<'t>(files: &TreeChanges<'t>) -> OldAndNew<&'t Fleet> {
-    files.fleets
 }
 
 /// Whether the catalogs only say that something may change, and not what.
+///
+/// Typical hosts without any change say no more than that, because they are only examples.
 fn has_only_doubts(files: &TreeChanges<'_>, found: &Differences) -> bool {
-    let mut has_any = false;
-    for group in found.resources.iter().flatten() {
-        for change in &group.changes {
-            if !change.edit.is_vague()
-                && change.edit.kind != Kind::StillFails
-                && change.effect != Effect::Inert
-            {
-                return false;
-            }
-            has_any = true;
-        }
-    }
-    (has_any || fleets_of(files).new.is_typical()) && found.remainders.is_empty()
+    let says_little = |change: &Change| {
+        change.edit.is_vague()
+            || change.edit.kind == Kind::StillFails
+            || change.effect == Effect::Inert
+    };
+    let may_change = of_resources(found).next().is_some() || files.fleets.new.is_typical();
+    may_change && of_resources(found).all(says_little) && found.remainders.is_empty()
 }
 
-/// Lists the keys that the diff already shows. It hides a key that changes only for samples that do not use it.
+/// Lists the keys that the diff already shows. A key is not shown if it changes only for samples that do not use it.
 fn listed_keys<'f>(found: &'f Differences, ledger: &Ledger<'_>) -> BTreeSet<&'f str> {
     let mut listed = BTreeSet::new();
     for group in &found.groups {
@@ -128,97 +125,96 @@ fn listed_keys<'f>(found: &'f Differences, ledger: &Ledger<'_>) -> BTreeSet<&'f 
     listed
 }
 
-/// Reads a changed data file on both sides, whatever its level. A side without a map is empty.
-///
-/// If one side is invalid YAML, both are empty, because the keys of the other would all seem to differ.
-fn maps(files: &TreeChanges<'_>, path: &str, name: &str) -> OldAndNew<Map> {
-    let texts = files.texts(path);
-    let read = |side: DiffSide| {
-        let Some(text) = texts[side].as_deref() else { return Some(Map::default()) };
-        let file = fleets_of(files)[side].trees().next()?.sources().add_private(name, text.into());
-        Some(Reader::Yaml.parse(&file).ok()?.value.as_map().cloned().unwrap_or_default())
-    };
-    match OldAndNew::from_fn(read) {
-        OldAndNew { old: Some(old), new: Some(new) } => OldAndNew { old, new },
-        _ => OldAndNew::default(),
-    }
+/// Turns changed files into changes, and hides the secrets in them.
+pub(super) struct WrittenFiles<'t> {
+    files: &'t TreeChanges<'t>,
+    secrets: WrittenSecrets<'t>,
 }
 
-/// Lists the root keys that differ in a changed data file.
-pub(super) fn changed_keys(files: &TreeChanges<'_>, path: &str, name: &str) -> Vec<Key> {
-    let OldAndNew { old, new } = maps(files, path, name);
-    let mut changed = Vec::new();
-    for key in keys_of_both(&old, &new) {
-        match (old.get(key), new.get(key)) {
-            (Some(old), Some(new)) if old == new && super::is_same_order(old, new) => {}
-            _ => changed.push(key),
-        }
+impl<'t> WrittenFiles<'t> {
+    pub(super) fn new(files: &'t TreeChanges<'t>) -> Self {
+        Self { files, secrets: WrittenSecrets::new(files.fleets) }
     }
-    changed
-}
 
-/// Finds the root keys that leave one changed file and arrive in another with the same value.
-///
-/// Each key has the names of its old file and of its new one.
-pub(super) fn moved_keys(files: &TreeChanges<'_>) -> BTreeMap<String, OldAndNew<String>> {
-    let mut old_files = HashMap::new();
-    let mut arrivals = Vec::new();
-    for (path, name) in &files.data {
-        let OldAndNew { old, new } = maps(files, path, name);
-        for entry in &old {
-            if new.get(entry.key).is_none() {
-                old_files.entry((entry.key, entry.value.clone())).or_insert(name);
+    /// Compares the wanted root keys of a changed data file.
+    fn changed_values(&self, path: &str, is_wanted: impl Fn(&str) -> bool) -> Vec<Change> {
+        let file_name = &self.files.data[path];
+        let maps = self.files.maps(path);
+        let sites = self.files.fleets.map(|fleet| &fleet.parts[0].site);
+        let sources = sites.map(|site| &**site.sources());
+        let is_filtered = self.secrets.is_filtered(path);
+        let mut changes = Vec::new();
+        for key in keys_of_both(&maps.old, &maps.new) {
+            let name = key.to_string();
+            if maps.old.get(key) == maps.new.get(key) || !is_wanted(&name) {
+                continue;
             }
+            let is_secret = is_filtered
+                || sites.iter().any(|site| site.secrets().of_key_or_member(key))
+                || is_converted(sites.old, file_name, &maps.old, key)
+                || is_converted(sites.new, file_name, &maps.new, key);
+            let states = OldAndNew::from_fn(|side| match maps[side].get(key) {
+                Some(value) => {
+                    State::Value(hidden_if(is_secret, &sites[side].secrets().mark_leaves(value)))
+                }
+                None => State::Missing,
+            });
+            changes.extend(Change::between(&name, states.as_ref(), sources));
         }
-        for entry in &new {
-            if old.get(entry.key).is_none() {
-                arrivals.push((entry.clone(), name));
-            }
-        }
+        changes
     }
-    let mut moved = BTreeMap::new();
-    for (entry, new_file) in arrivals {
-        if let Some(old_file) = old_files.get(&(entry.key, entry.value)) {
-            moved
-                .entry(entry.key.to_string())
-                .or_insert(OldAndNew { old: (*old_file).clone(), new: new_file.clone() });
-        }
-    }
-    moved
-}
 
-/// Compares the wanted root keys of a changed data file, as they are written.
-fn changed_values(
-    files: &TreeChanges<'_>,
-    secrets: &WrittenSecrets<'_>,
-    path: &str,
-    file_name: &str,
-    is_wanted: impl Fn(&str) -> bool,
-) -> Vec<Change> {
-    let maps = maps(files, path, file_name);
-    let sites = fleets_of(files).map(|fleet| &fleet.parts[0].site);
-    let sources = OldAndNew { old: &**sites.old.sources(), new: &**sites.new.sources() };
-    let is_filtered = secrets.is_filtered(path);
-    let mut changes = Vec::new();
-    for key in keys_of_both(&maps.old, &maps.new) {
-        let name = key.to_string();
-        if maps.old.get(key) == maps.new.get(key) || !is_wanted(&name) {
-            continue;
+    /// Returns the changed lines of a file, which the user knows as `name`.
+    ///
+    /// `is_wanted` selects hunks. It gets the number of new lines before a hunk.
+    pub(super) fn changed_lines(
+        &self,
+        path: &str,
+        name: &str,
+        is_wanted: &dyn Fn(usize) -> bool,
+    ) -> Change {
+        let exists_in = |fleet: &Fleet| fleet.trees().any(|tree| tree.files().exists(path));
+        let kind = match self.files.fleets.map(exists_in) {
+            OldAndNew { old: false, .. } => Kind::Added,
+            OldAndNew { new: false, .. } => Kind::Removed,
+            _ => Kind::Changed,
+        };
+        let mut edit = Edit { is_of_file: true, ..edit_without_values(name, kind) };
+        let texts = self.files.texts(path).map(Option::unwrap_or_default);
+        if kind != Kind::Removed && texts.old.len().max(texts.new.len()) <= MAX_BYTES {
+            self.add_lines(&mut edit, path, &texts, is_wanted);
         }
-        let is_secret = is_filtered
-            || sites.iter().any(|site| site.secrets().of_key_or_member(key))
-            || DiffSide::BOTH
-                .into_iter()
-                .any(|side| is_converted(sites[side], file_name, &maps[side], key));
-        let states = OldAndNew::from_fn(|side| match maps[side].get(key) {
-            Some(value) => {
-                State::Value(hidden_if(is_secret, &sites[side].secrets().mark_leaves(value)))
-            }
-            None => State::Missing,
-        });
-        changes.extend(Change::between(&name, states.as_ref(), sources));
+        Change::new(edit)
     }
-    changes
+
+    /// Shows a renamed file by the lines in which it differs from the old one.
+    fn renamed_lines(&self, paths: OldAndNew<&str>) -> Change {
+        let name = &self.files.pending[paths.new].name;
+        let mut edit = Edit { is_of_file: true, ..edit_without_values(name, Kind::Added) };
+        if !self.secrets.is_filtered(paths.old) {
+            let old = self.files.texts(paths.old).old.unwrap_or_default();
+            let new = self.files.texts(paths.new).new.unwrap_or_default();
+            self.add_lines(&mut edit, paths.new, &OldAndNew { old, new }, &|_| true);
+        }
+        Change::new(edit)
+    }
+
+    /// Gives an edit the lines that differ between two texts, unless the whole file is secret.
+    fn add_lines(
+        &self,
+        edit: &mut Edit,
+        path: &str,
+        texts: &OldAndNew<String>,
+        is_wanted: &dyn Fn(usize) -> bool,
+    ) {
+        let texts = texts.as_ref().map(String::as_str);
+        let Some(hidden) = self.secrets.lines_in(path, texts) else { return };
+        edit.excerpt = Excerpt::of_strings(texts);
+        edit.excerpt.retain(|hunk| is_wanted(hunk.start));
+        edit.excerpt.hide(|line| hidden.contains(line.trim()));
+        edit.is_excerpt = !edit.excerpt.hunks.is_empty();
+        edit.take_lines();
+    }
 }
 
 /// Whether the `lookup_options` of a file make one of its own keys a secret.
@@ -231,49 +227,11 @@ fn is_converted(site: &Site, file_name: &str, file: &Map, key: Key) -> bool {
     leaves.filter_map(|(_, leaf)| leaf.as_str()).any(|text| text.contains("Sensitive"))
 }
 
-/// Returns the changed lines of a file. `is_wanted` selects runs of them, by the number of new lines before each.
-pub(super) fn of_lines(
-    files: &TreeChanges<'_>,
-    path: &str,
-    name: &str,
-    is_wanted: impl Fn(usize) -> bool,
-) -> Change {
-    changed_lines(files, &WrittenSecrets::new(fleets_of(files)), path, name, &is_wanted)
-}
-
-fn changed_lines(
-    files: &TreeChanges<'_>,
-    secrets: &WrittenSecrets<'_>,
-    path: &str,
-    name: &str,
-    is_wanted: &dyn Fn(usize) -> bool,
-) -> Change {
-    let exists = fleets_of(files).map(|fleet| fleet.trees().any(|tree| tree.files().exists(path)));
-    let kind = match exists {
-        OldAndNew { old: false, .. } => Kind::Added,
-        OldAndNew { new: false, .. } => Kind::Removed,
-        _ => Kind::Changed,
-    };
-    let whole = Edit::whole(name, kind, State::Missing, State::Missing);
-    let mut change = Change::new(Edit { is_of_file: true, ..whole });
-    let texts = files.texts(path);
-    let texts = texts.as_ref().map(|text| text.as_deref().unwrap_or_default());
-    if kind == Kind::Removed || texts.old.len().max(texts.new.len()) > MAX_BYTES {
-        return change;
-    }
-    if let Some(hidden) = secrets.lines_in(path, texts) {
-        add_lines(&mut change.edit, texts, &hidden, is_wanted);
-    }
-    change
-}
-
-/// Finds the paths of a manifest that has a new name: the only removed one, and an added one with most of its lines.
-fn renamed_file<'t>(files: &TreeChanges<'t>) -> Option<OldAndNew<&'t str>> {
+/// Finds a renamed manifest: the only removed one and the only added one, if they share most lines of the latter.
+fn renamed_manifest<'t>(files: &TreeChanges<'t>) -> Option<OldAndNew<&'t str>> {
     let mut removed = Vec::new();
     let mut added = Vec::new();
-    for &path in
-        files.pending.keys().filter(|path| Path::new(path).extension() == Some("pp".as_ref()))
-    {
+    for &path in files.pending.keys().filter(|path| is_manifest(path)) {
         match files.texts(path) {
             OldAndNew { old: Some(text), new: None } => removed.push((path, text)),
             OldAndNew { old: None, new: Some(text) } => added.push((path, text)),
@@ -285,38 +243,6 @@ fn renamed_file<'t>(files: &TreeChanges<'t>) -> Option<OldAndNew<&'t str>> {
     let kept = new_text.lines().filter(|line| old_lines.contains(line)).count();
     let is_small = old_text.len().max(new_text.len()) <= MAX_BYTES;
     (is_small && 2 * kept > new_text.lines().count()).then_some(OldAndNew { old: *old, new: *new })
-}
-
-/// Shows a renamed file by the lines in which it differs from the old one.
-fn renamed_lines(
-    files: &TreeChanges<'_>,
-    secrets: &WrittenSecrets<'_>,
-    paths: OldAndNew<&str>,
-) -> Change {
-    let whole =
-        Edit::whole(&files.pending[paths.new].name, Kind::Added, State::Missing, State::Missing);
-    let mut change = Change::new(Edit { is_of_file: true, ..whole });
-    let texts = OldAndNew { old: files.texts(paths.old).old, new: files.texts(paths.new).new };
-    let texts = texts.as_ref().map(|text| text.as_deref().unwrap_or_default());
-    if let Some(hidden) =
-        secrets.lines_in(paths.new, texts).filter(|_| !secrets.is_filtered(paths.old))
-    {
-        add_lines(&mut change.edit, texts, &hidden, &|_| true);
-    }
-    change
-}
-
-fn add_lines(
-    edit: &mut Edit,
-    texts: OldAndNew<&str>,
-    hidden: &HashSet<&str>,
-    is_wanted: &dyn Fn(usize) -> bool,
-) {
-    edit.excerpt = Excerpt::of_strings(texts);
-    edit.excerpt.retain(|hunk| is_wanted(hunk.start));
-    edit.excerpt.hide(|line| hidden.contains(line.trim()));
-    edit.is_excerpt = !edit.excerpt.hunks.is_empty();
-    edit.take_lines();
 }
 
 /// Hides the copies of known secrets in the remainders that were not evaluated.

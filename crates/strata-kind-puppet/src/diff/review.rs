@@ -9,8 +9,8 @@
 use std::collections::BTreeSet;
 
 use strata_files::OldAndNew;
-use strata_site::diff::DoubtSource;
-use strata_site::diff::{Diff, Differences, Gap, Ledger, Verdict};
+use strata_site::diff::{Diff, Differences, DoubtSource, Gap, Ledger, Verdict};
+use strata_site::layers::diff::WantedKeys;
 use strata_site::model::{Assumption, HostId};
 
 use super::sites::MergeSource;
@@ -22,14 +22,11 @@ const EXPLAINING_GAPS: [Gap; 3] = [Gap::UNREACHED, Gap::SKIPPED, Gap::PRIVATE_DA
 impl Fleet {
     /// Compares two revisions. For samples, it shows typical hosts, and says what they [assume](strata_site::diff::Change::assumes).
     ///
-    /// The fleets keep those hosts. So neither may have had a review or a [typical catalog](Self::typical_catalog) before.
-    pub fn review(
-        &self,
-        new: &Self,
-        ledger: Ledger<'_>,
-        is_wanted: Option<&dyn Fn(&str) -> bool>,
-    ) -> Diff {
-        let Some(typical) = Self::typical_pair(OldAndNew { old: self, new }) else {
+    /// Each fleet makes its typical hosts only once. So neither fleet may have had a review or a
+    /// [typical catalog](Self::typical_catalog) before.
+    pub fn review(&self, new: &Self, ledger: Ledger<'_>, is_wanted: WantedKeys<'_>) -> Diff {
+        let samples = OldAndNew { old: self, new };
+        let Some(typical) = Self::typical_pair(samples) else {
             return self.compare(new, ledger, is_wanted, None);
         };
         let compares_catalogs =
@@ -50,7 +47,6 @@ impl Fleet {
             typical_ledger.assume_for_keys(host, assumptions);
         }
 
-        let samples = OldAndNew { old: self, new };
         let mut typical_diff =
             typical.old.compare(typical.new, typical_ledger, is_wanted, Some(samples));
         typical_diff.has_typical_hosts = true;

@@ -106,7 +106,7 @@ fn value_entry(site: &Site, link: Link) -> Option<&Entry> {
     Some(site.definition(link)?.entry)
 }
 
-fn options_entry(site: &Site, link: Link) -> Option<&Entry> {
+pub(super) fn options_entry(site: &Site, link: Link) -> Option<&Entry> {
     Some(site.options_entry(link)?.written())
 }
 
@@ -133,10 +133,8 @@ fn number_signatures(sites: OldAndNew<&Site>) -> OldAndNew<Vec<u32>> {
 fn changed_variables(sites: OldAndNew<&Site>) -> HashSet<&str> {
     let mut used = BTreeSet::new();
     for file in sites.new.hierarchy.files_in_use() {
-        for tokens in file.tokens.iter() {
-            for variable in &tokens.variables {
-                used.insert(variable.name.as_str());
-            }
+        for variable in file.tokens.iter().flat_map(|tokens| &tokens.variables) {
+            used.insert(variable.name.as_str());
         }
     }
     let changed = parallel::map(&Vec::from_iter(used), |name| {
@@ -148,7 +146,8 @@ fn changed_variables(sites: OldAndNew<&Site>) -> HashSet<&str> {
 fn differs_for_some_host(sites: OldAndNew<&Site>, variable: &str) -> bool {
     let root = variable.trim_start_matches("::").split('.').next().unwrap_or_default();
     let code = sites.map(|site| site.code.environment());
-    // Running the main manifest for each of many samples takes long.
+    // The value of a variable that the main manifest sets takes long to compute for each of many samples.
+    // If both manifests set it alike, a sample with the same facts needs no such check.
     let is_set_alike = sites.new.hosts.are_samples
         && code.new.may_set(Key::new(root))
         && code.new.sets_alike(code.old, Key::new(root));
@@ -169,12 +168,15 @@ fn refers_to_broken_layer(question: &Question<'_>) -> bool {
 
 fn is_same_entry(old: Option<&Entry>, new: Option<&Entry>) -> bool {
     match (old, new) {
-        (Some(old), Some(new)) => {
-            old.key == new.key && old.value == new.value && is_same_order(&old.value, &new.value)
-        }
+        (Some(old), Some(new)) => old.key == new.key && is_identical(&old.value, &new.value),
         (None, None) => true,
         _ => false,
     }
+}
+
+/// Whether two values are equal, and have the keys of their maps in the same order.
+pub(super) fn is_identical(a: &Value, b: &Value) -> bool {
+    a == b && is_same_order(a, b)
 }
 
 /// Whether all maps in two equal values have their keys in the same order.

@@ -4,7 +4,6 @@
 //! a password, or into a file without a diff. A template or a served file is secret as a whole if its name goes there.
 
 use std::cell::{OnceCell, RefCell};
-use std::path::Path;
 use std::rc::Rc;
 
 use hashbrown::{HashMap, HashSet};
@@ -13,26 +12,26 @@ use strata_puppet::{ConcealedCode, SecretPlaces};
 use strata_site::secrets::places::PASSWORDS;
 use strata_site::secrets::{content, is_distinctive, is_suspect_path};
 
+use super::is_manifest;
 use crate::catalog::is_content;
 use crate::{Fleet, Site};
 
 /// Judges the files of two revisions. A secret on either side counts for both.
 pub(super) struct WrittenSecrets<'f> {
     sites: Vec<&'f Site>,
-    /// The results for all manifests that mention `Sensitive`, `show_diff` or a password.
+    /// What goes into secrets in each manifest that mentions `Sensitive`, `show_diff` or a password.
     concealing: OnceCell<Vec<ConcealedCode>>,
-    /// For each class or defined type, the result for its manifest.
+    /// The same for the manifests of single classes and defined types, by name. Filled on demand.
     by_definition: RefCell<HashMap<String, Rc<[ConcealedCode]>>>,
 }
 
 impl<'f> WrittenSecrets<'f> {
     pub(super) fn new(fleets: OldAndNew<&'f Fleet>) -> Self {
-        let parts = fleets.old.parts.iter().chain(&fleets.new.parts);
-        let sites = parts.map(|part| &part.site).collect();
+        let sites = fleets.into_iter().flat_map(Fleet::sites).collect();
         Self { sites, concealing: OnceCell::new(), by_definition: RefCell::default() }
     }
 
-    /// Whether a filter of git may have decrypted a file.
+    /// Whether a filter of git, such as git-crypt, may have decrypted a file.
     pub(super) fn is_filtered(&self, path: &str) -> bool {
         self.sites.iter().any(|site| site.tree.files().is_secret(path))
     }
@@ -46,7 +45,7 @@ impl<'f> WrittenSecrets<'f> {
         if self.is_filtered(path) || texts.into_iter().any(content::is_secret) {
             return None;
         }
-        if Path::new(path).extension().is_some_and(|extension| extension == "pp") {
+        if is_manifest(path) {
             return self.lines_in_manifest(texts);
         }
         // No parser follows the values in Ruby and in templates.
@@ -65,6 +64,7 @@ impl<'f> WrittenSecrets<'f> {
         let mut passwords = Vec::new();
         for code in texts {
             let Some(concealed) = places.search(code) else {
+                // The manifest does not parse, so any of its lines may have the secret.
                 if mentions_secrets(code) {
                     return None;
                 }
@@ -85,9 +85,12 @@ impl<'f> WrittenSecrets<'f> {
         Some(lines)
     }
 
+    /// Whether code makes a secret of a variable, so that a literal assigned to it must be hidden.
     fn is_secret_variable(&self, name: &str) -> bool {
         // A variable of a class such as `db::params` may go into a secret in another manifest.
-        name.contains("::") && self.concealing().iter().any(|code| code.variables.contains(name))
+        let is_concealed_elsewhere = name.contains("::")
+            && self.concealing().iter().any(|code| code.variables.contains(name));
+        is_concealed_elsewhere
             || self
                 .sites
                 .iter()
@@ -105,10 +108,8 @@ impl<'f> WrittenSecrets<'f> {
         };
         let Some(ty) = ty else { return self.concealing().iter().any(conceals_it) };
         let ty = ty.trim_start_matches("::").to_lowercase();
-        if ty == "concat::fragment"
-            && matches!(attribute, "content" | "source")
-            && self.hides_fragments()
-        {
+        let is_fragment = ty == "concat::fragment" && matches!(attribute, "content" | "source");
+        if is_fragment && self.concealing().iter().any(|code| code.hides_fragments) {
             return true;
         }
         is_password(Some(&ty), attribute)
@@ -139,10 +140,6 @@ impl<'f> WrittenSecrets<'f> {
             let distinct: HashSet<_> = texts.filter(|text| mentions_secrets(text)).collect();
             distinct.into_iter().filter_map(search_alone).collect()
         })
-    }
-
-    fn hides_fragments(&self) -> bool {
-        self.concealing().iter().any(|code| code.hides_fragments)
     }
 
     fn hides_all_files(&self) -> bool {
@@ -211,7 +208,7 @@ fn makes_secret(code: &str) -> bool {
         .any(|sign| code.contains(sign))
 }
 
-/// Lists the lines that have a part of some bytes, without the blanks around them.
+/// Lists the lines that overlap the bytes from `start` to `end`, without the blanks around them.
 fn lines_around(code: &str, start: usize, end: usize) -> impl Iterator<Item = &str> {
     let first = code[..start].rfind('\n').map_or(0, |at| at + 1);
     let count = code[first..end].lines().count();

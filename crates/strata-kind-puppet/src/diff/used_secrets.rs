@@ -1,4 +1,7 @@
-//! Finds the values of a Hiera tree that a diff must hide, although they have no mark.
+//! Finds the values of a Hiera tree that a diff of keys must hide, although nothing has marked them as secrets.
+//!
+//! A *moved* secret is plain on one side, and secret on the other side under another key or in another file.
+//! A *used* secret is plain in the data, but Puppet code treats it as a secret, as `Sensitive($password)` does.
 
 use hashbrown::HashSet;
 use strata_files::{DiffSide, OldAndNew};
@@ -14,15 +17,12 @@ use crate::Fleet;
 pub(super) fn moved_in_trees(fleets: OldAndNew<&Fleet>) -> SecretInputs {
     let mut files = FilePairs::new();
     for side in DiffSide::BOTH {
-        for part in &fleets[side].parts {
-            for file in &part.site.hierarchy.files {
-                files.entry(file.text.name()).or_default()[side] = file.map.clone();
-            }
+        for file in fleets[side].sites().flat_map(|site| &site.hierarchy.files) {
+            files.entry(file.text.name()).or_default()[side] = file.map.clone();
         }
     }
-    let is_secret = |side: DiffSide, key| {
-        fleets[side].parts.iter().any(|part| part.site.secrets().of_key_or_member(key))
-    };
+    let is_secret =
+        |side: DiffSide, key| fleets[side].sites().any(|site| site.secrets().of_key_or_member(key));
     moved(&files, Value::clone, is_secret)
 }
 
@@ -31,7 +31,7 @@ pub(super) fn used_in_trees(fleets: OldAndNew<&Fleet>, found: &Differences) -> S
     let mut used = SecretInputs::default();
     for key in keys_with_texts(found) {
         let name = key.to_string();
-        for site in fleets.iter().flat_map(|fleet| &fleet.parts).map(|part| &part.site) {
+        for site in fleets.into_iter().flat_map(Fleet::sites) {
             for part in site.code.used_as_secret(&name) {
                 for written in site.definitions(&site.key(key)) {
                     add_used(&name, &written.entry.value, part, &mut used);
@@ -42,7 +42,9 @@ pub(super) fn used_in_trees(fleets: OldAndNew<&Fleet>, found: &Differences) -> S
     used
 }
 
-/// Lists the changed keys that show anything but switches. Searching the code takes time.
+/// Lists the changed keys whose edits show a string or an integer, since only those can be passwords.
+///
+/// Skipping the other keys saves a search of the code for each.
 fn keys_with_texts(found: &Differences) -> HashSet<Key> {
     let mut keys = HashSet::new();
     for change in found.groups.iter().flat_map(|group| &group.changes) {

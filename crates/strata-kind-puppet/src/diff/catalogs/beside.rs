@@ -19,15 +19,17 @@ use crate::{Fleet, module_directories};
 const PLUGINS: [&str; 4] =
     ["facts.d/*", "lib/facter/**/*.rb", "lib/puppet/type/**/*.rb", "lib/puppet/provider/**/*.rb"];
 
+/// Lists each such difference in the ledger as not compared.
 pub(super) fn add_gaps(fleets: OldAndNew<&Fleet>, ledger: &mut Ledger<'_>) {
     let changes = ledger.changes();
     for (old, new) in fleets.old.trees().zip(fleets.new.trees()) {
         let trees = OldAndNew { old, new };
+        let directory = |tree: &Tree| tree.layout().environment_directory(tree.files());
         if let Some(changes) = changes {
             for module in forgotten_modules(new, changes) {
                 ledger.add_gap(Gap::UNTRACKED, module);
             }
-        } else if !is_same_environment(trees) {
+        } else if directory(old) != directory(new) {
             for line in puppetfile::changed_lines(trees, &[]) {
                 ledger.add_gap(gaps::PUPPETFILE, line);
             }
@@ -57,11 +59,6 @@ fn forgotten_modules(tree: &Tree, changes: &Changes) -> Vec<String> {
         }
     }
     forgotten
-}
-
-fn is_same_environment(trees: OldAndNew<&Tree>) -> bool {
-    let directories = trees.map(|tree| tree.layout().environment_directory(tree.files()));
-    directories.old == directories.new
 }
 
 /// Lists the paths of the plugins that differ, or that only one side has.

@@ -1,11 +1,12 @@
 //! Finds the changed key that makes a resource change.
 //!
 //! A value knows the keys that it was computed from. If `File[/a]` is new, the search takes a changed key in its
-//! title or in the tests around it. Otherwise it goes up to the classes that declare it, and asks the same of them.
+//! title or in the conditions around it. If there is none, it searches the class that declares the file, and so on.
 //!
-//! Only an *explained* catalog knows this, and takes three times as long. So hosts are first compared without one.
-//! Among the hosts that read the same changed keys, the first with each edit is then explained. Its cause counts for
-//! the others too.
+//! Only the values of an *explained* catalog know their keys, and such a catalog takes three times as long. So hosts
+//! are first compared with plain catalogs, and grouped by the changed keys that they read. In each group, the first
+//! host with an edit is then compared again with explained catalogs. The cause that it finds counts for all hosts
+//! of the group that have that edit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -85,11 +86,7 @@ pub(super) struct CauseFinder<'k> {
 
 /// Whether only [explained](crate::Fleet::explained_catalog) catalogs can tell which of the keys is a cause.
 pub(super) fn need_explanation(keys: &HashSet<&str>, only_keys_changed: bool) -> bool {
-    !keys.is_empty() && only_cause(keys, only_keys_changed).is_none()
-}
-
-fn only_cause<'k>(keys: &HashSet<&'k str>, only_keys_changed: bool) -> Option<&'k str> {
-    if only_keys_changed && keys.len() == 1 { keys.iter().copied().next() } else { None }
+    keys.len() > 1 || (keys.len() == 1 && !only_keys_changed)
 }
 
 impl<'k> CauseFinder<'k> {
@@ -105,7 +102,8 @@ impl<'k> CauseFinder<'k> {
 
     /// Returns the changed key, if it is all that has changed. It is then the cause of each edit.
     pub(super) fn only_key(&self) -> Option<&'k str> {
-        only_cause(self.keys, self.only_keys_changed)
+        let is_only_change = self.only_keys_changed && self.keys.len() == 1;
+        if is_only_change { self.keys.iter().copied().next() } else { None }
     }
 
     /// Whether a search in the catalog is both possible and needed.
@@ -165,7 +163,7 @@ impl<'k> CauseFinder<'k> {
         self.of_guard(catalog, resource)
     }
 
-    /// Finds a changed key in the tests around the declaration of a resource.
+    /// Finds a changed key in the conditions around the declaration of a resource.
     fn of_guard(&self, catalog: &HostCatalog, resource: &Resource) -> Option<&'k str> {
         self.of_value(catalog, &Value::NULL.at(resource.guard))
     }

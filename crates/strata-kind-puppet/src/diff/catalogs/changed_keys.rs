@@ -1,4 +1,4 @@
-//! Looks up the root keys that change for a host, in the result of the comparison of keys.
+//! Indexes the changed keys by host, so that the comparison of a host's catalogs knows which keys differ for it.
 //!
 //! A *root key* is a key without its subkeys: `users` for `users.root.shell`.
 

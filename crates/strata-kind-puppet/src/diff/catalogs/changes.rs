@@ -1,4 +1,7 @@
 //! Builds the edits and the changes that a comparison of catalogs reports.
+//!
+//! An [`Edit`] says what differs. A [`Change`] adds where that is written, and what it does to a host.
+//! A *doubt* is the reason why an edit is only possible.
 
 use strata_files::DiffSide;
 use strata_site::diff::change::edit_without_values;
@@ -46,4 +49,9 @@ pub(super) fn add_last(tally: &mut Tally, hosts: Vec<HostId>, change: Change) {
 /// Lists the changes of resources in all groups of hosts.
 pub(crate) fn of_resources(found: &Differences) -> impl Iterator<Item = &Change> {
     found.resources.iter().flatten().flat_map(|group| &group.changes)
+}
+
+/// Whether a change says that a host starts failing, or that a typical host gets a new error.
+pub(crate) fn is_failure(change: &Change) -> bool {
+    change.may_break() || change.edit.kind == Kind::Fails
 }

@@ -7,7 +7,7 @@
 //! * A *typical host* is a sample with assumed facts. It is one example of those hosts.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use hashbrown::HashSet;
 use strata_files::OldAndNew;
@@ -15,23 +15,21 @@ use strata_site::diff::hiding::SharedInputs;
 use strata_site::diff::ledger::{HostEvidence, ListedHosts};
 use strata_site::diff::tally::{ChangeOfHosts, Tally};
 use strata_site::diff::{Differences, Gap, Ledger, Progress, groups_of_resources};
-use strata_site::model::{HostId, parallel};
+use strata_site::model::{HostId, Location, parallel};
 
 use super::causes::{CauseSearch, UnexplainedEdits};
 use super::changed_keys::ChangedKeys;
 use super::footprint::Footprint;
-use super::host::presence::OwnSamples;
-use super::host::{HostDiff, HostOutcome, HostPair};
+use super::host::{HostDiff, HostOutcome, HostPair, has_reordered_nodes};
 use super::missing::MissingModules;
-use super::reach::{self, ReachedHosts};
+use super::reach::ReachedHosts;
 use super::reads::{CatalogReads, has_all_variables};
 use super::served::ServedFiles;
 use super::typical::TypicalComparison;
-use super::{coverage, templates};
+use super::{coverage, lock, templates};
 use crate::Fleet;
 use crate::catalog::HostCatalog;
 use crate::diff::gaps;
-use crate::diff::names::ChangedFileNames;
 use crate::diff::tree_changes::TreeChanges;
 
 /// The state that all hosts of one comparison share.
@@ -42,10 +40,8 @@ pub(super) struct CatalogComparison<'f> {
     pub code_may_differ: bool,
     /// Whether any file other than a manifest may differ, such as a template.
     pub non_manifests_may_differ: bool,
-    /// The names of the changed files, if revisions are compared.
-    pub changed_names: Option<&'f ChangedFileNames>,
-    /// The changed files of code, as locations name them.
-    pub changed_code: Vec<&'f str>,
+    /// The changed files, if revisions are compared.
+    pub files: Option<&'f TreeChanges<'f>>,
     /// The root keys whose maps only have another order. Code can notice that.
     pub reordered_keys: &'f [&'static str],
     pub missing: MissingModules,
@@ -55,10 +51,13 @@ pub(super) struct CatalogComparison<'f> {
     pub secret_inputs: SharedInputs,
     /// The further state for typical hosts. It is set only if revisions are compared.
     pub typical: Option<&'f TypicalComparison<'f>>,
+    /// What has changed, if the hosts are plain samples. It lets them skip their old catalogs.
     pub footprint_of_plain_samples: Option<Footprint>,
     /// The fleets that typical hosts stand for.
     pub samples: Option<OldAndNew<&'f Fleet>>,
-    pub own_samples: OldAndNew<OwnSamples>,
+    /// The labels of the samples that each side alone would have. Found on first use.
+    pub own_samples: OldAndNew<OnceLock<HashSet<String>>>,
+    /// The hosts that each revision describes itself, as in `strata-hosts.yaml`.
     pub listed: ListedHosts,
     pub progress: Option<&'f Progress>,
 }
@@ -95,16 +94,15 @@ impl<'f> CatalogComparison<'f> {
         files: Option<&'f TreeChanges<'f>>,
         typical: Option<&'f TypicalComparison<'f>>,
     ) -> Self {
-        let mut comparison = Self {
+        Self {
             fleets,
             served: ServedFiles::new(fleets, files.map(|files| files.changes)),
-            code_may_differ: true,
-            non_manifests_may_differ: true,
-            changed_names: None,
-            changed_code: Vec::new(),
-            reordered_keys: &[],
+            code_may_differ: files.is_none_or(|files| files.code_may_differ),
+            non_manifests_may_differ: files.is_none_or(|files| files.non_manifests_may_differ),
+            files,
+            reordered_keys: files.map_or(&[], |files| &files.reordered_keys),
             missing: MissingModules::of(fleets),
-            has_reordered_nodes: fleets.new.has_samples() && reach::has_reordered_nodes(fleets),
+            has_reordered_nodes: fleets.new.has_samples() && has_reordered_nodes(fleets),
             reads: Mutex::default(),
             secret_inputs: SharedInputs::default(),
             typical,
@@ -113,15 +111,12 @@ impl<'f> CatalogComparison<'f> {
             own_samples: OldAndNew::default(),
             listed: ListedHosts::default(),
             progress: None,
-        };
-        if let Some(files) = files {
-            comparison.code_may_differ = files.code_may_differ;
-            comparison.non_manifests_may_differ = files.non_manifests_may_differ;
-            comparison.changed_names = Some(&files.names);
-            comparison.changed_code = files.pending.values().map(|file| &*file.name).collect();
-            comparison.reordered_keys = &files.reordered_keys;
         }
-        comparison
+    }
+
+    pub(super) fn is_in_changed_code(&self, location: &Location) -> bool {
+        let mut changed = self.files.iter().flat_map(|files| files.pending.values());
+        changed.any(|file| file.name == location.file)
     }
 
     pub(super) fn has_typical_hosts(&self) -> bool {
@@ -160,7 +155,7 @@ impl<'f> CatalogComparison<'f> {
     }
 
     pub(super) fn reads(&self) -> MutexGuard<'_, CatalogReads> {
-        self.reads.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.reads)
     }
 
     /// Compares the catalogs of `hosts`, and adds their changes to `found`.
@@ -207,7 +202,7 @@ impl<'f> CatalogComparison<'f> {
         }
         drop(changed_keys);
         self.close_gaps_of_lookups(extent, found, ledger);
-        // Two hosts of one site collect from the same others.
+        // In a diff between two hosts of one fleet, the exported resources are the same on both sides.
         if !std::ptr::eq(self.fleets.old, self.fleets.new) {
             self.add_collectors(&mut tally, &outcomes, ledger);
         }
@@ -249,11 +244,11 @@ impl<'f> CatalogComparison<'f> {
             return files.close_without_catalogs(ledger);
         }
         if !files.pending.is_empty() || !files.loaded.is_empty() {
-            coverage::close_pending(files, self.fleets, &self.reads(), &self.missing, ledger);
+            coverage::close_pending(files, &self.reads(), &self.missing, ledger);
         }
         if extent == CatalogExtent::AllHosts && !reached.has_unknown_reader {
             // Each host that may read a foreign file has a change or a doubt.
-            coverage::close_foreign(files, self.fleets, &self.reads(), ledger);
+            coverage::close_foreign(files, &self.reads(), ledger);
         } else {
             files.close_unnamed(ledger);
         }
@@ -266,7 +261,8 @@ impl<'f> CatalogComparison<'f> {
         changed_keys: &ChangedKeys<'_>,
         tally: &mut Tally,
     ) -> BTreeMap<HostId, HostOutcome> {
-        // With a host or two, or with samples, which all differ, each host would need a second comparison.
+        // Putting off the causes pays only if many hosts share their edits. With a host or two, or with
+        // samples, which all differ, each host would need a second comparison.
         let search = if hosts.len() <= 2 || self.fleets.new.has_samples() {
             CauseSearch::Full
         } else {
@@ -279,7 +275,7 @@ impl<'f> CatalogComparison<'f> {
         let outcomes = parallel::map_deep(hosts, |host| {
             let HostDiff { outcome, changes } = self.compare_host(*host, changed_keys, search);
             progress.finish_one();
-            let (tally, unexplained) = &mut *tallies.lock().unwrap_or_else(PoisonError::into_inner);
+            let (tally, unexplained) = &mut *lock(&tallies);
             let tally = match outcome.compared() {
                 Some(compared) if !compared.undecided_keys.is_empty() => {
                     unexplained.of_readers(compared.undecided_keys.clone())
@@ -307,8 +303,8 @@ impl<'f> CatalogComparison<'f> {
         search: CauseSearch,
     ) -> HostDiff {
         let mut diff = HostPair::compare(self, host.ids, &changed_keys.of(host.id), search);
-        // A sample that only may read the changed file needs no doubts. The sample that reads it
-        // for certain shows what it does.
+        // If a sample only may read the changed data, its doubts add nothing. Another sample reads that
+        // data for certain, and shows the effect.
         let only_may_read_change = !self.code_may_differ
             && !self.listed.differs(host.id)
             && self.reordered_keys.is_empty()

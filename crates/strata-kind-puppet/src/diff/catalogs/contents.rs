@@ -1,4 +1,7 @@
-//! Turns two contents of a file into an edit.
+//! Turns the old and the new content of a managed file into an edit that shows the changed lines.
+//!
+//! The content is a served file, or a text in a catalog. Such a text may have secret pieces, and *opaque* pieces
+//! that Strata cannot compute.
 
 use strata_files::OldAndNew;
 use strata_puppet::catalog::{Content, Line, forms};
@@ -32,7 +35,9 @@ pub(super) fn of_file(
     Edit { path: format!("{resource}.source"), ..edit }
 }
 
-/// Returns the edit of two texts, unless they are equal. It has a doubt if opaque pieces decide that.
+/// Returns the edit of the attribute `name`, or `None` if its texts are equal.
+///
+/// The edit has a doubt if only opaque pieces may make the texts differ.
 pub(super) fn of_contents(
     resource: &str,
     name: Key,
@@ -42,7 +47,8 @@ pub(super) fn of_contents(
     if differs == Some(false) {
         return None;
     }
-    let (excerpt, mut doubt) = excerpt_of(contents);
+    let lines = contents.map(|content| content.lines.iter().map(text_line).collect::<Vec<_>>());
+    let (excerpt, mut doubt) = Excerpt::between(OldAndNew { old: &lines.old, new: &lines.new });
     if differs == Some(true) {
         doubt = None;
     } else if doubt.is_none() {
@@ -53,12 +59,6 @@ pub(super) fn of_contents(
 
 /// How the values of a catalog are shown.
 pub(super) const FORMS: Forms = Forms { has_secret: forms::has_secret, plain: forms::plain };
-
-/// Compares an old and a new content. Also returns the doubt of a changed line with an opaque piece.
-pub(super) fn excerpt_of(contents: OldAndNew<&Content>) -> (Excerpt, Option<String>) {
-    let lines = contents.map(|content| content.lines.iter().map(text_line).collect::<Vec<_>>());
-    Excerpt::between(OldAndNew { old: &lines.old, new: &lines.new })
-}
 
 fn text_line(line: &Line) -> TextLine<'_> {
     TextLine {

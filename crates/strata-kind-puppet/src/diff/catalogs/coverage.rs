@@ -6,33 +6,33 @@
 use std::cell::LazyCell;
 use std::path::Path;
 
-use strata_files::OldAndNew;
 use strata_files::path::clean;
+use strata_hiera::Tree;
 use strata_site::diff::{Evidence, Gap, Ledger};
 
 use super::missing::MissingModules;
 use super::reads::{CatalogReads, backend_suffixes, has_all_variables};
 use super::ruby_helpers::{RubyLibraries, is_compiled};
-use crate::diff::gaps;
 use crate::diff::tree_changes::{PendingFile, TreeChanges};
-use crate::{Fleet, module_directories};
+use crate::diff::{gaps, has_directory};
+use crate::module_directories;
 
 /// Accounts for the changed files outside the data and the code, after all hosts were compared.
 pub(super) fn close_foreign(
     changes: &TreeChanges<'_>,
-    fleets: OldAndNew<&Fleet>,
     reads: &CatalogReads,
     ledger: &mut Ledger<'_>,
 ) {
     if changes.foreign.is_empty() {
         return;
     }
-    let read = reads.identities(fleets);
+    let read = reads.identities(changes.fleets);
     // A catalog does not list the files that Ruby reads from its own module.
     let mut modules = Vec::new();
-    for tree in fleets.new.trees() {
-        modules
-            .extend(module_directories(tree).values().map(|module| tree.files().identity(module)));
+    for tree in changes.fleets.new.trees() {
+        for directory in module_directories(tree).values() {
+            modules.push(tree.files().identity(directory));
+        }
     }
     let named = changes.named_in_text(&changes.foreign);
     for path in changes.foreign.keys() {
@@ -47,13 +47,14 @@ pub(super) fn close_foreign(
 /// A file that no catalog has read only gets a note, unless something may read it unseen.
 pub(super) fn close_pending(
     changes: &TreeChanges<'_>,
-    fleets: OldAndNew<&Fleet>,
     reads: &CatalogReads,
     missing: &MissingModules,
     ledger: &mut Ledger<'_>,
 ) {
+    let fleets = changes.fleets;
     let read = reads.identities(fleets);
     let covers_levels = reads.covers_levels(fleets);
+    // These Ruby functions of levels may answer more than the catalogs show.
     let open_backends = if covers_levels { Vec::new() } else { backend_suffixes(fleets) };
     let other_readers = OtherReaders {
         has_unseen_reader: reads.has_unseen_reader,
@@ -61,7 +62,7 @@ pub(super) fn close_pending(
             && fleets.iter().any(|fleet| !fleet.unknown_level_flags().is_empty()),
         lacks_own_module: reads.missing_modules.iter().any(|module| !missing.is_public(module)),
         may_install_itself: missing.may_include_repository,
-        environment_files: environment_files(fleets.new),
+        environment_files: fleets.new.trees().map(files_directory).collect(),
     };
     for path in &changes.loaded {
         // Ruby that has not run may load it for another host.
@@ -102,14 +103,9 @@ pub(super) fn close_pending(
     }
 }
 
-/// Lists the `files` directory of each environment.
-fn environment_files(fleet: &Fleet) -> Vec<String> {
-    let mut directories = Vec::new();
-    for tree in fleet.trees() {
-        let environment = tree.layout().environment_directory(tree.files());
-        directories.push(clean(&format!("{environment}/files")));
-    }
-    directories
+/// Returns the `files` directory of an environment.
+fn files_directory(tree: &Tree) -> String {
+    clean(&format!("{}/files", tree.layout().environment_directory(tree.files())))
 }
 
 /// The ways in which Puppet may read a changed file without a trace in the catalogs.
@@ -128,6 +124,7 @@ struct OtherReaders {
 }
 
 impl OtherReaders {
+    /// Whether the catalogs have the whole effect of a file, provided that they read it.
     fn acts_only_through_catalogs(&self, file: &PendingFile) -> bool {
         let path = &file.name;
         match file.gap {
@@ -160,8 +157,4 @@ impl OtherReaders {
             _ => self.has_unseen_reader,
         }
     }
-}
-
-pub(super) fn has_directory(path: &str, name: &str) -> bool {
-    path.split('/').any(|part| part == name)
 }

@@ -1,7 +1,8 @@
 //! Reports how a change of exported resources affects the hosts that collect them.
 //!
-//! Strata gives no host the resources of another. So a collector only gets a doubt, unless it would
-//! now collect a title twice, which fails. The [`ExportsAndCollectors`] of a host lists its exports and collectors.
+//! One host exports `@@sshkey { 'web1': }`, and another collects it with `Sshkey <<| |>>`. Strata compiles each host
+//! alone, so the catalog of the collecting host does not show the change. That host gets a *doubt* instead, which
+//! says that it may change. If it would now collect one title twice, it gets a failure.
 
 use std::collections::BTreeMap;
 
@@ -41,30 +42,28 @@ impl CatalogComparison<'_> {
 
         // Any host may collect, even if the change does not reach its own catalog.
         let others = self.other_hosts_to_evaluate(outcomes, ledger);
-        let trades_of_others = trades_of(fleet, &others);
-        let mut trades = BTreeMap::new();
-        for (id, trade) in others.iter().zip(&trades_of_others) {
-            if let Some(trade) = trade {
-                trades.insert(*id, trade);
-            } else if !changed_exports.is_empty() {
-                ledger.leave_host_open(*id, Gap::FAILING);
+        let of_others = compile_exports(fleet, &others);
+        for id in others {
+            if !of_others.contains_key(&id) && !changed_exports.is_empty() {
+                ledger.leave_host_open(id, Gap::FAILING);
             }
         }
+        let mut by_host = borrowed(&of_others);
         for (id, outcome) in outcomes {
             if let Some(compared) = outcome.compared() {
-                trades.insert(*id, &*compared.trade);
+                by_host.push((*id, &compared.exports));
             }
         }
-        let trades = Vec::from_iter(trades);
+        by_host.sort_by_key(|(id, _)| *id);
 
-        let mut failures = self.new_duplicates(&trades);
-        for (id, trade) in trades {
+        let mut failures = self.new_duplicates(&by_host);
+        for (id, exports) in by_host {
             let sources = fleet.tree(id).sources();
             if let Some(error) = failures.remove(&id) {
                 add_last(tally, vec![id], host_fails(error, sources));
                 continue;
             }
-            for (import, span) in &trade.imports {
+            for (import, span) in &exports.imports {
                 let may_take_changed_export =
                     changed_exports.iter().any(|export| import.takes(export) != Some(false));
                 let reason = if may_take_changed_export {
@@ -82,7 +81,7 @@ impl CatalogComparison<'_> {
         }
     }
 
-    /// Lists the hosts without an outcome. If they exceed the budget, it leaves them open and lists none.
+    /// Lists the hosts that were not compared. If they exceed the budget for samples, it leaves them open instead.
     fn other_hosts_to_evaluate(
         &self,
         outcomes: &BTreeMap<HostId, HostOutcome>,
@@ -104,34 +103,32 @@ impl CatalogComparison<'_> {
     /// Finds the hosts that collect a title twice on the new side, but not on the old one.
     fn new_duplicates(
         &self,
-        new_trades: &[(HostId, &ExportsAndCollectors)],
+        new_exports: &[(HostId, &ExportsAndCollectors)],
     ) -> BTreeMap<HostId, Diagnostic> {
         if self.fleets.new.has_samples() {
             return BTreeMap::new();
         }
         let names = self.fleets.new.names();
-        let mut errors = BTreeMap::from_iter(duplicates(new_trades, &names));
+        let mut errors = BTreeMap::from_iter(duplicates(new_exports, &names));
         if errors.is_empty() {
             return errors;
         }
         let hosts: Vec<_> = (0..names.len() as HostId).collect();
-        let trades_or_failures = trades_of(self.fleets.old, &hosts);
-        let mut old_trades = Vec::new();
-        for (id, trade) in hosts.iter().zip(&trades_or_failures) {
-            if let Some(trade) = trade {
-                old_trades.push((*id, trade));
-            }
-        }
-        for (id, _) in duplicates(&old_trades, &names) {
+        let old_exports = compile_exports(self.fleets.old, &hosts);
+        for (id, _) in duplicates(&borrowed(&old_exports), &names) {
             errors.remove(&id);
         }
         errors
     }
 }
 
-/// Compiles each host for its trade. A host that does not compile has `None`.
-fn trades_of(fleet: &Fleet, hosts: &[HostId]) -> Vec<Option<ExportsAndCollectors>> {
-    parallel::map_deep(hosts, |id| {
-        Some(ExportsAndCollectors::of(&fleet.catalog(*id).ok()?.catalog))
-    })
+/// Compiles some hosts for their exports and collectors. Leaves out the hosts that fail.
+fn compile_exports(fleet: &Fleet, hosts: &[HostId]) -> BTreeMap<HostId, ExportsAndCollectors> {
+    let compile =
+        |id: &HostId| Some((*id, ExportsAndCollectors::of(&fleet.catalog(*id).ok()?.catalog)));
+    parallel::map_deep(hosts, compile).into_iter().flatten().collect()
+}
+
+fn borrowed<T>(by_host: &BTreeMap<HostId, T>) -> Vec<(HostId, &T)> {
+    by_host.iter().map(|(id, item)| (*id, item)).collect()
 }

@@ -11,13 +11,12 @@ use strata_files::OldAndNew;
 use strata_site::model::HostId;
 use strata_value::Key;
 
-use super::coverage::has_directory;
 use super::reach::reads_any_of;
-use super::ruby_helpers::has_manifest_extension;
+use super::typical::ChangedCode;
 use crate::catalog::HostCatalog;
 use crate::diff::names::ChangedFileNames;
-use crate::diff::remainder;
 use crate::diff::tree_changes::TreeChanges;
+use crate::diff::{has_directory, is_manifest, site_pairs};
 use crate::{Fleet, Site, module_directories};
 
 /// The changed keys and files, apart from the code with changed lines.
@@ -33,17 +32,9 @@ pub(super) struct Footprint {
     reformatted: BTreeSet<String>,
 }
 
-/// A changed file of code, for which the caller checks that a catalog does not list it.
-pub(super) struct CodePath<'c> {
-    /// The path as git has it.
-    pub identity: &'c str,
-    /// The path as a catalog lists it.
-    pub path: &'c str,
-}
-
 impl Footprint {
-    /// Finds the footprint for typical hosts.
-    pub(super) fn of(files: &TreeChanges<'_>, code: &[CodePath<'_>]) -> Option<Self> {
+    /// Finds the footprint for typical hosts. The caller itself checks whether a catalog reads the changed `code`.
+    pub(super) fn of(files: &TreeChanges<'_>, code: &[ChangedCode<'_>]) -> Option<Self> {
         if files.readers.is_none() || !files.loaded.is_empty() {
             return None;
         }
@@ -63,8 +54,8 @@ impl Footprint {
                 return None;
             } else if files.reformatted.contains(path) {
                 footprint.reformatted.insert(path.to_owned());
-            } else if let Some(name) = files.data.get(path) {
-                let keys = remainder::changed_keys(files, path, name);
+            } else if files.data.contains_key(path) {
+                let keys = files.changed_keys(path);
                 if keys.is_empty() || keys.contains(&Key::new("lookup_options")) {
                     return None;
                 }
@@ -74,13 +65,8 @@ impl Footprint {
                 may_change_modules = true;
             }
         }
-        if may_change_modules {
-            for (old, new) in files.fleets.old.parts.iter().zip(&files.fleets.new.parts) {
-                let sites = OldAndNew { old: &old.site, new: &new.site };
-                if !have_same_modules(sites) || secret_keys(sites.old) != secret_keys(sites.new) {
-                    return None;
-                }
-            }
+        if may_change_modules && !site_pairs(files.fleets).all(have_same_modules_and_secrets) {
+            return None;
         }
         if footprint.acts_only_through_files(files) {
             footprint.data_files = Some(files.data.keys().copied().map(str::to_owned).collect());
@@ -90,7 +76,8 @@ impl Footprint {
 
     /// Finds the footprint for samples without assumed facts.
     ///
-    /// Their opaque values stand for data and code that they only may read, so neither may have changed.
+    /// Such a sample has opaque values in place of the data and code that it only may read. So there is a footprint
+    /// only if neither data nor code has changed.
     pub(super) fn of_plain_samples(files: &TreeChanges<'_>) -> Option<Self> {
         let is_only_of_other_files = files.data.is_empty() && files.reformatted.is_empty();
         if is_only_of_other_files { Self::of(files, &[]) } else { None }
@@ -98,15 +85,15 @@ impl Footprint {
 
     /// Whether a host that reads none of the changed data files gets the same for each key.
     ///
-    /// A level in Ruby may read any file, a glob no longer lists a deleted one, and any file can make a key a secret.
+    /// That fails in three cases. A level in Ruby may read any file. A glob no longer lists a deleted file, so its
+    /// readers are unknown. And one file can make a key a secret for all hosts.
     fn acts_only_through_files(&self, files: &TreeChanges<'_>) -> bool {
-        for (old, new) in files.fleets.old.parts.iter().zip(&files.fleets.new.parts) {
+        for OldAndNew { old, new } in site_pairs(files.fleets) {
             let is_secret_alike = |key: &Key| {
-                old.site.secrets().of_key_or_member(*key)
-                    == new.site.secrets().of_key_or_member(*key)
+                old.secrets().of_key_or_member(*key) == new.secrets().of_key_or_member(*key)
             };
-            if new.site.interpreted_levels().next().is_some()
-                || !files.data.keys().all(|path| new.site.tree.files().exists(path))
+            if new.has_level_in_ruby()
+                || !files.data.keys().all(|path| new.tree.files().exists(path))
                 || !self.keys.iter().all(is_secret_alike)
             {
                 return false;
@@ -127,8 +114,7 @@ impl Footprint {
         }
         if !self.reformatted.is_empty() {
             let files = fleets.new.tree(host).files();
-            let mut manifests =
-                new.catalog.files.iter().filter(|path| has_manifest_extension(path));
+            let mut manifests = new.catalog.files.iter().filter(|path| is_manifest(path));
             if manifests.any(|path| self.reformatted.contains(&files.identity(path))) {
                 return true;
             }
@@ -167,28 +153,28 @@ impl Footprint {
     }
 }
 
-/// Whether each host that has used a deleted file still looks for it.
+/// Whether Puppet finds a deleted file by its name, so that the new catalog of each former user still looks for it.
 ///
-/// That does not hold for an alias or a function in the file of a class, which Strata finds by a search.
-fn is_loaded_by_name(files: &TreeChanges<'_>, file: &CodePath<'_>) -> bool {
-    if has_directory(file.path, "files") || has_directory(file.path, "lib") {
+/// That does not hold for a type alias or a function in the file of a class, which Strata finds by a search.
+fn is_loaded_by_name(files: &TreeChanges<'_>, file: &ChangedCode<'_>) -> bool {
+    if has_directory(&file.path, "files") || has_directory(&file.path, "lib") {
         return false;
     }
-    if !has_manifest_extension(file.path) {
-        return has_directory(file.path, "templates");
+    if !is_manifest(&file.path) {
+        return has_directory(&file.path, "templates");
     }
     let Some(text) = files.texts(file.identity).old else { return false };
     let mut words = text.split(|character: char| !character.is_ascii_alphabetic());
     if words.any(|word| word == "function") {
         return false;
     }
-    let old_code = files.fleets.old.parts.iter().flat_map(|part| &part.site.code.files);
+    let old_code = files.fleets.old.sites().flat_map(|site| &site.code.files);
     let mut versions = old_code.filter(|code| code.place.path == file.path);
     versions.next().is_some_and(|code| code.errors.is_empty() && code.found.aliases.is_empty())
 }
 
-/// Whether both sides have the same modules, and lack the same.
-fn have_same_modules(sites: OldAndNew<&Site>) -> bool {
+/// Whether both sides have the same modules, lack the same modules, and have the same secret keys.
+fn have_same_modules_and_secrets(sites: OldAndNew<&Site>) -> bool {
     let OldAndNew { old, new } = sites.map(|site| site.code.environment().layout());
     old.module_path == new.module_path
         && old.own_module == new.own_module
@@ -198,15 +184,12 @@ fn have_same_modules(sites: OldAndNew<&Site>) -> bool {
         && old.is_strict == new.is_strict
         && old.reason_for_strictness == new.reason_for_strictness
         && module_directories(&sites.old.tree) == module_directories(&sites.new.tree)
+        && secret_keys(sites.old) == secret_keys(sites.new)
 }
 
 /// Lists the keys that are secrets. A class can make one a secret even for the hosts that do not run it.
 fn secret_keys(site: &Site) -> BTreeSet<&str> {
-    let mut keys = BTreeSet::new();
-    for key in &site.keys.all {
-        if site.secrets().of_key_or_member(key.name.root()) {
-            keys.insert(key.name.as_str());
-        }
-    }
-    keys
+    let secret =
+        site.keys.all.iter().filter(|key| site.secrets().of_key_or_member(key.name.root()));
+    secret.map(|key| key.name.as_str()).collect()
 }

@@ -2,6 +2,7 @@
 //!
 //! A release on the public Forge cannot know the site's own modules: `ntp` neither declares `profile::web` nor
 //! reads its keys. A module from anywhere else may, as `role` does if it has a repository of its own.
+//! A diff asks this before it calls a changed key or class harmless.
 
 use std::collections::BTreeSet;
 
@@ -33,7 +34,7 @@ impl MissingModules {
                     continue;
                 }
                 installed.remove(&module.name);
-                if is_public(&module.source) {
+                if matches!(module.source, Source::Forge { forge: None, .. }) {
                     all.public.insert(module.name.clone());
                 } else {
                     all.may_include_repository = true;
@@ -58,8 +59,4 @@ impl MissingModules {
         let is_key_of_site = self.own.contains(owner);
         !is_key_of_site || !self.is_public(module)
     }
-}
-
-fn is_public(source: &Source) -> bool {
-    matches!(source, Source::Forge { forge: None, .. })
 }

@@ -42,17 +42,18 @@ mod subscriptions;
 mod templates;
 mod typical;
 
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
 use strata_files::{DiffSide, OldAndNew};
 use strata_site::diff::ledger::HostEvidence;
-use strata_site::diff::{Diff, DiffPaths, Differences, Ledger};
+use strata_site::diff::{DiffPaths, Differences, Ledger};
 use strata_site::model::HostId;
 use strata_value::Value;
 
 use super::sites::MergeSource;
 use super::tree_changes::TreeChanges;
-use super::{broken_files, remainder};
+use super::{broken_files, gaps, remainder};
 use crate::Fleet;
-use crate::diff::gaps;
 use comparison::{CatalogComparison, HostToCompare};
 use footprint::Footprint;
 use reach::ReachedHosts;
@@ -101,11 +102,7 @@ impl Fleet {
         if let Some(files) = files {
             comparison.close_files(files, extent, &reached, ledger);
             add_remainders(&comparison, files, &mut found, ledger);
-            // A diff of selected hosts is not about the classes of the others.
-            if !ledger.others_may_change() {
-                broken_files::add_code(files, &mut found);
-            }
-            broken_files::add_puppetfiles(files, &mut found);
+            broken_files::add_errors(files, &mut found, ledger);
         }
         if new.is_of_module() && has_other_options(fleets) {
             ledger.add_gap(gaps::OTHER_USES, "lookup_options");
@@ -114,32 +111,28 @@ impl Fleet {
         found
     }
 
-    /// Compares the keys and the catalogs of two hosts.
-    pub(super) fn diff_catalogs_of_hosts(&self, hosts: OldAndNew<HostId>) -> Diff {
+    /// Compares the keys and the catalogs of two hosts. The ledger and `names` have one host, which stands for both.
+    pub(super) fn compare_catalogs_of_hosts(
+        &self,
+        hosts: OldAndNew<HostId>,
+        names: &[&str],
+        ledger: &mut Ledger<'_>,
+    ) -> Differences {
         let mut found =
             self.diff_keys_of_hosts(hosts, &|_| true, DiffPaths::default(), MergeSource::OfCode);
-        let parts = hosts.map(|host| part_of(self, host));
-        let are_in_different_trees = parts.old != parts.new;
+        let are_in_different_trees = part_of(self, hosts.old) != part_of(self, hosts.new);
         let comparison = CatalogComparison {
             code_may_differ: are_in_different_trees,
             non_manifests_may_differ: are_in_different_trees,
-            ..CatalogComparison::new(OldAndNew { old: self, new: self }, None, None)
+            ..CatalogComparison::new(OldAndNew::same(self), None, None)
         };
-        // The diff has a single host, which is named after the second one.
-        let names = [self.names()[hosts.new as usize]];
-        let mut ledger = Ledger::of_hosts(&names);
-        comparison.add_catalogs(
-            &[HostToCompare { id: 0, ids: hosts }],
-            &names,
-            &mut found,
-            &mut ledger,
-        );
-        ledger.settle(found)
+        comparison.add_catalogs(&[HostToCompare { id: 0, ids: hosts }], names, &mut found, ledger);
+        found
     }
 
     /// Whether there is a main manifest, or a host with classes from a node classifier.
     pub fn has_catalogs(&self) -> bool {
-        self.parts.iter().any(|part| part.site.code.environment().has_main_manifest())
+        self.sites().any(|site| site.code.environment().has_main_manifest())
             || self.facts.iter().any(|host| !host.classes().is_empty())
     }
 }
@@ -158,15 +151,13 @@ fn add_remainders(
         typical.add_remainders(found, ledger);
     }
     private::add_gaps(files, found, ledger);
-    // A sample may read only one of the two files, where a real host reads both.
+    // If a key moves between two files, a sample may read only one of them, although a real host reads both.
     if comparison.has_typical_hosts() && files.data.len() > 1 {
-        found.moved_keys = remainder::moved_keys(files);
+        found.moved_keys = files.moved_keys();
     }
     let idle_code = typical_without_failure.map_or_default(TypicalComparison::idle_code);
-    let readers_of = |path: &str| match comparison.typical {
-        Some(typical) => typical.readers_of_file(path),
-        None => Vec::new(),
-    };
+    let readers_of =
+        |path: &str| comparison.typical.map_or_default(|typical| typical.readers_of_file(path));
     remainder::add_texts(files, &idle_code, &readers_of, ledger, found);
 }
 
@@ -177,7 +168,7 @@ pub(super) fn has_other_options(OldAndNew { old, new }: OldAndNew<&Fleet>) -> bo
 
 /// Lists the `lookup_options` of a fleet, each with the name of its file.
 fn lookup_options(fleet: &Fleet) -> impl Iterator<Item = (&str, &Value)> {
-    let files = fleet.parts.iter().flat_map(|part| &part.site.hierarchy.files);
+    let files = fleet.sites().flat_map(|site| &site.hierarchy.files);
     files.filter_map(|file| Some((file.text.name(), file.map.get("lookup_options".into())?)))
 }
 
@@ -193,4 +184,8 @@ fn newest<T>(items: OldAndNew<Option<T>>) -> Option<(DiffSide, T)> {
         Some(new) => Some((DiffSide::New, new)),
         None => Some((DiffSide::Old, items.old?)),
     }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

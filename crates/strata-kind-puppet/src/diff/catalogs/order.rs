@@ -1,7 +1,8 @@
 //! Finds the resources whose order may change because they move to another class.
 //!
 //! A resource takes on the stage and the relationships of its *containers*: the instances of defined
-//! types around it, and its class. So a move can matter although no attribute changes.
+//! types around it, and its class. So a move can matter although no attribute changes. With
+//! `Class['web::install'] -> Class['web::config']`, a file that moves to the latter now waits for the packages.
 
 use strata_files::OldAndNew;
 use strata_puppet::catalog::{Resource, forms};
@@ -23,14 +24,11 @@ pub(super) fn doubt(all: OldAndNew<&[Resource]>, moved: OldAndNew<&Resource>) ->
     {
         return None;
     }
-    let target = match new_declarer {
-        Some(declarer) => declarer.reference(),
-        None => "the main manifest".to_owned(),
-    };
+    let target = new_declarer.map_or_else(|| "the main manifest".to_owned(), Resource::reference);
     Some(format!("it moves to {target}, and so has other relationships"))
 }
 
-/// Whether one of the containers is ordered, and is not among the `others`.
+/// Whether one of the `containers` has a stage or a relationship, and is not among the `others` of the other side.
 fn has_own_order(all: &[Resource], containers: &[&Resource], others: &[&Resource]) -> bool {
     for container in containers {
         let is_shared = others.iter().any(|other| name(other) == name(container));

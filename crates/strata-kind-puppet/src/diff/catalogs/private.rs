@@ -15,11 +15,7 @@ pub(super) fn add_gaps(files: &TreeChanges<'_>, found: &Differences, ledger: &mu
     if shows_effect {
         return;
     }
-    for part in &files.fleets.new.parts {
-        let site = &part.site;
-        if !site.has_absent_data() {
-            continue;
-        }
+    for site in files.fleets.new.sites().filter(|site| site.has_absent_data()) {
         for path in files.pending.keys() {
             if !ledger.has_gap(path, &[gaps::CODE, gaps::TEMPLATE, Gap::FILE, gaps::VARIABLE]) {
                 ledger.leave_open(path, Gap::PRIVATE_DATA);

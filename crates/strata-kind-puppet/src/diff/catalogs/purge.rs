@@ -1,4 +1,7 @@
 //! Tells whether a directory with `purge` deletes a file that leaves a catalog.
+//!
+//! If `File[/etc/cron.d/backup]` leaves the catalog, the file usually stays on the host. But Puppet deletes it if
+//! `File[/etc/cron.d]` has `purge` and `recurse`. This file reads those attributes for [`ManagedPaths`], which decides.
 
 use strata_puppet::catalog::{Resource, forms};
 use strata_site::diff::ResourceFate;
@@ -6,6 +9,7 @@ use strata_site::diff::purge::{ManagedPaths, Purge};
 use strata_site::diff::subject::is_absent;
 use strata_value::Value;
 
+/// Lists the paths of the `File` resources that a host applies, and marks the directories that purge.
 pub(super) fn managed_paths(resources: &[Resource]) -> ManagedPaths<'_> {
     let mut paths = ManagedPaths::default();
     for resource in resources.iter().filter(|resource| resource.is_collected) {
@@ -16,15 +20,18 @@ pub(super) fn managed_paths(resources: &[Resource]) -> ManagedPaths<'_> {
     paths
 }
 
-/// Without `force`, Puppet purges no directory.
+/// Says what happens on the host to a removed resource. `paths` are those of the new catalog.
 pub(super) fn fate(old: &Resource, paths: &ManagedPaths<'_>) -> Option<ResourceFate> {
     let ensure = old.parameter("ensure");
-    let is_file = old.is_collected
-        && !is_absent(ensure)
-        && ensure.and_then(Value::as_str) != Some("directory");
-    paths.fate_of(path_of(old).filter(|_| is_file)?)
+    // Without `force`, Puppet purges no directory.
+    let is_directory = ensure.and_then(Value::as_str) == Some("directory");
+    if !old.is_collected || is_absent(ensure) || is_directory {
+        return None;
+    }
+    paths.fate_of(path_of(old)?)
 }
 
+/// Returns the purge of a directory that deletes all its unmanaged files for certain.
 fn purge_of(directory: &Resource) -> Option<Purge> {
     let is_set = |name: &str| {
         let value = directory.parameter(name);
@@ -41,5 +48,5 @@ fn purge_of(directory: &Resource) -> Option<Purge> {
 
 fn path_of(resource: &Resource) -> Option<&str> {
     let path = resource.parameter("path").unwrap_or(&resource.title);
-    path.as_str().filter(|_| resource.ty == "File" && !forms::is_opaque(path))
+    if resource.ty == "File" && !forms::is_opaque(path) { path.as_str() } else { None }
 }

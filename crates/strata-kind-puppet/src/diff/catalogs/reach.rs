@@ -7,22 +7,21 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use strata_files::OldAndNew;
-use strata_puppet::NodeMatch;
 use strata_puppet::catalog::forms;
 use strata_site::diff::Differences;
 use strata_site::model::{HostId, parallel};
 
 use super::typical::FEW_SAMPLES;
+use crate::Fleet;
 use crate::catalog::HostCatalog;
 use crate::diff::gaps;
 use crate::diff::names::ChangedFileNames;
 use crate::diff::tree_changes::TreeChanges;
-use crate::{Fleet, Site};
 
 /// The hosts whose catalogs may differ. Each of the others reads nothing that has changed.
 pub(super) struct ReachedHosts {
     pub hosts: BTreeSet<HostId>,
-    /// Whether one of the others has no catalog that could show which foreign files it reads.
+    /// Whether some host outside `hosts` has no catalog that could show which foreign files it reads.
     pub has_unknown_reader: bool,
 }
 
@@ -42,7 +41,6 @@ impl ReachedHosts {
         is_gate: bool,
     ) -> Self {
         let all = 0..fleets.new.hosts().len() as HostId;
-
         let Some(files) = files else { return Self::all(all) };
         let Some(data_readers) = &files.readers else { return Self::all(all) };
         // Only an evaluation can tell who runs a piece of code, or who has a variable that code sets.
@@ -117,32 +115,6 @@ pub(super) fn reads_any_of(catalog: &HostCatalog, names: &ChangedFileNames) -> b
 /// Whether no code declares anything for a host. A node classifier that Strata does not know may do so.
 pub(super) fn is_empty(HostCatalog { catalog, .. }: &HostCatalog) -> bool {
     catalog.resources.is_empty() && catalog.gaps.is_empty()
-}
-
-/// Whether the patterns that both sides have in their node definitions come in another order.
-pub(super) fn has_reordered_nodes(fleets: OldAndNew<&Fleet>) -> bool {
-    for (old_part, new_part) in fleets.old.parts.iter().zip(&fleets.new.parts) {
-        let old = node_patterns(&old_part.site);
-        let new = node_patterns(&new_part.site);
-        let in_old = BTreeSet::from_iter(&old);
-        let in_new = BTreeSet::from_iter(&new);
-        let old_order = old.iter().filter(|pattern| in_new.contains(pattern));
-        let new_order = new.iter().filter(|pattern| in_old.contains(pattern));
-        if !old_order.eq(new_order) {
-            return true;
-        }
-    }
-    false
-}
-
-fn node_patterns(site: &Site) -> Vec<&str> {
-    let mut patterns: Vec<&str> = Vec::new();
-    for node in site.code.environment().nodes() {
-        if let NodeMatch::Regex(pattern) = node {
-            patterns.push(pattern);
-        }
-    }
-    patterns
 }
 
 /// Lists the changed files that a path on the server, or Ruby that reads files, may lead to.

@@ -1,4 +1,6 @@
 //! Records the files that the catalogs of a comparison have read, and whether they may read more.
+//!
+//! Each compared host adds to this record. Afterwards, `coverage` uses it to tell which changed files were compared.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +27,7 @@ pub(super) struct CatalogReads {
     pub is_partial: bool,
     /// Whether some host starts failing, which explains why it does not reach the changed lines.
     pub has_failure: bool,
-    /// Whether a function of a level has left a question open, or unseen code may ask it more.
+    /// Whether the function of a level gave an unknown result, or code that Strata cannot see may ask it for more keys.
     has_open_level: bool,
 }
 
@@ -50,6 +52,9 @@ impl CatalogReads {
 
     /// Whether the catalogs show all that the site's own backends give to their hosts.
     pub(super) fn covers_levels(&self, fleets: OldAndNew<&Fleet>) -> bool {
+        let has_known_hosts = |fleet: &Fleet| {
+            fleet.is_typical() || (!fleet.has_samples() && has_all_variables(fleet))
+        };
         !self.has_open_level
             && !backend_suffixes(fleets).is_empty()
             && fleets.into_iter().all(has_known_hosts)
@@ -68,20 +73,13 @@ impl CatalogReads {
     }
 }
 
-/// Whether the hosts are typical, or are real and have a value for each variable.
-fn has_known_hosts(fleet: &Fleet) -> bool {
-    fleet.is_typical() || (!fleet.has_samples() && has_all_variables(fleet))
-}
-
 /// Lists the end of the path of each *backend*: a Ruby function of a level that Strata interprets.
 pub(super) fn backend_suffixes(fleets: OldAndNew<&Fleet>) -> Vec<String> {
     let mut suffixes = Vec::new();
-    for fleet in fleets {
-        for part in &fleet.parts {
-            for level in part.site.interpreted_levels() {
-                let (function, _) = level.function();
-                suffixes.push(format!("/functions/{}.rb", function.replace("::", "/")));
-            }
+    for site in fleets.into_iter().flat_map(Fleet::sites) {
+        for level in site.interpreted_levels() {
+            let (function, _) = level.function();
+            suffixes.push(format!("/functions/{}.rb", function.replace("::", "/")));
         }
     }
     suffixes
@@ -89,8 +87,7 @@ pub(super) fn backend_suffixes(fleets: OldAndNew<&Fleet>) -> Vec<String> {
 
 /// Whether the hosts or the code set each variable of the levels and tokens.
 pub(super) fn has_all_variables(fleet: &Fleet) -> bool {
-    for part in &fleet.parts {
-        let site = &part.site;
+    for site in fleet.sites() {
         let of_levels = site.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
         let tokens = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
         let of_data = tokens.flat_map(|token| &token.variables);

@@ -13,6 +13,7 @@ use std::path::Path;
 use strata_files::{OldAndNew, escape_glob};
 use strata_puppet::limits::MAX_FILE_BYTES;
 
+use crate::diff::is_manifest;
 use crate::{Fleet, module_directories};
 
 /// All Ruby files of modules on both sides, except for functions.
@@ -90,14 +91,10 @@ impl RubyFile {
     }
 }
 
-pub(super) fn has_manifest_extension(path: &str) -> bool {
-    Path::new(path).extension().is_some_and(|extension| extension == "pp")
-}
-
 /// Whether a file of code runs only in the compiler. Facts, types and providers run on the host.
 pub(super) fn is_compiled(path: &str) -> bool {
     let rooted = format!("/{path}");
-    has_manifest_extension(path)
+    is_manifest(path)
         || Path::new(path).ends_with("environment.conf")
         || rooted.contains("/lib/puppet/functions/")
         || rooted.contains("/lib/puppet/parser/functions/")

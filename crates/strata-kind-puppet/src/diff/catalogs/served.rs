@@ -4,7 +4,7 @@
 //! `web/files/a.conf` does. In this file, `web/a.conf` is the *served name* of that URL.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use hashbrown::HashMap;
 use strata_files::{Changes, Entries, OldAndNew};
@@ -13,14 +13,14 @@ use strata_puppet::catalog::{Resource, forms, served_name};
 use strata_site::model::HostId;
 use strata_value::Value;
 
-use super::{newest, part_of};
+use super::{lock, newest, part_of};
 use crate::{Fleet, module_directories};
 
 /// Finds the differences between the served files of two fleets. All hosts share its answers.
 pub(super) struct ServedFiles<'f> {
     fleets: OldAndNew<&'f Fleet>,
     changes: Option<&'f Changes>,
-    /// The changed paths in any `files` directory, also by the links that lead to them. `None` if any may differ.
+    /// The result of [`changed_paths`]. `None` if any file may differ.
     changed_paths: Option<Vec<String>>,
     cache: Mutex<HashMap<SourceQuery, Arc<[ChangedFile]>>>,
 }
@@ -85,7 +85,7 @@ impl<'f> ServedFiles<'f> {
         false
     }
 
-    /// Whether an argument of `file` with this start may lead to a changed file.
+    /// Whether a call such as `file("web/${name}")` may read a changed file. `start` is the known part: `web/`.
     pub(super) fn may_have_changed(&self, start: &str) -> bool {
         let is_in_module = start.find('/').is_some_and(|slash| slash > 0) && !start.contains("..");
         !is_in_module || self.may_name_changed(&Value::string(format!("puppet:///modules/{start}")))
@@ -112,12 +112,12 @@ impl<'f> ServedFiles<'f> {
             select,
             takes_mode: !matches!(permissions, None | Some("ignore")),
         };
-        if let Some(cached) = self.cache().get(&query) {
+        if let Some(cached) = lock(&self.cache).get(&query) {
             return Arc::clone(cached);
         }
         let trees = OldAndNew::from_fn(|side| self.fleets[side].tree(hosts[side]));
         let changed: Arc<[_]> = self.changed_files(trees, &query).into();
-        self.cache().insert(query, Arc::clone(&changed));
+        lock(&self.cache).insert(query, Arc::clone(&changed));
         changed
     }
 
@@ -130,10 +130,6 @@ impl<'f> ServedFiles<'f> {
         self.compare(hosts, resources).is_empty()
             && has_known_content(self.fleets.old.tree(hosts.old), resources.old)
             && has_known_content(self.fleets.new.tree(hosts.new), resources.new)
-    }
-
-    fn cache(&self) -> MutexGuard<'_, HashMap<SourceQuery, Arc<[ChangedFile]>>> {
-        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn changed_files(&self, trees: OldAndNew<&Tree>, query: &SourceQuery) -> Vec<ChangedFile> {
@@ -152,11 +148,10 @@ impl<'f> ServedFiles<'f> {
             // If git lists it with the same contents, its mode has changed.
             let has_other_mode =
                 query.takes_mode && self.changes.is_some() && paths.old == paths.new;
-            if may_have_other_contents || has_other_mode {
-                let path = match newest(paths) {
-                    Some((side, path)) => trees[side].files().display(path),
-                    None => String::new(),
-                };
+            if (may_have_other_contents || has_other_mode)
+                && let Some((side, path)) = newest(paths)
+            {
+                let path = trees[side].files().display(path);
                 changed.push(ChangedFile { path, is_in_directory: !name.is_empty(), contents });
             }
         }
@@ -193,7 +188,7 @@ pub(super) fn doubt(resource: &Resource, file: &ChangedFile) -> Option<&'static 
     resource.parameter("ignore").is_some().then_some("it ignores some files")
 }
 
-/// See [`ServedFiles::changed_paths`].
+/// Lists the changed paths in any `files` directory, also by the links that lead to them.
 fn changed_paths(changes: &Changes) -> Vec<String> {
     let mut paths = changes.changed.clone();
     for (link, target) in &changes.links {

@@ -3,6 +3,8 @@
 //! This file builds a [`RefreshGraph`] from the `notify` and `subscribe` attributes of a catalog. The
 //! evaluator has turned each `~>` into `notify`. A node has the position of its resource in the catalog.
 
+use std::cell::LazyCell;
+
 use hashbrown::HashMap;
 use strata_puppet::Catalog;
 use strata_puppet::catalog::{Resource, forms};
@@ -23,13 +25,8 @@ struct Subscriptions {
 
 /// Gives each change of a host the resources that it refreshes in the new catalog.
 pub(super) fn add_refreshes(catalog: &Catalog, changes: &mut [Change]) {
-    // The graph is built only if some change needs it.
-    let mut cached = None;
-    for change in changes {
-        if !change.may_send_event() {
-            continue;
-        }
-        let subscriptions = cached.get_or_insert_with(|| Subscriptions::of(catalog));
+    let subscriptions = LazyCell::new(|| Subscriptions::of(catalog));
+    for change in changes.iter_mut().filter(|change| change.may_send_event()) {
         if let Some(sender) = subscriptions.sender_of(catalog, &change.edit) {
             let is_command = catalog.resources[sender].ty == "Exec";
             change.refreshes =

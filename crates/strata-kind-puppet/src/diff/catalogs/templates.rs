@@ -1,7 +1,9 @@
 //! Finds the templates that write the changed lines of a text.
 //!
-//! Only an explained catalog knows them, and that takes longer. So only the first host of each
-//! change is explained, and its templates count for all.
+//! With them, a diff can say that a changed line of `/etc/motd` comes from `base/templates/motd.erb`.
+//!
+//! Only an *explained* catalog records where each line comes from, and it takes longer to compile. So only the first
+//! host of each change gets one, and its templates count for all hosts of that change.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,9 +13,9 @@ use strata_site::diff::{Edit, Group, Role, fold};
 use strata_site::model::{HostId, parallel};
 
 use super::comparison::HostToCompare;
-use super::coverage::has_directory;
 use crate::Fleet;
 use crate::catalog::HostCatalog;
+use crate::diff::has_directory;
 
 /// The position of a change in a list of groups.
 #[derive(Clone, Copy)]
@@ -66,7 +68,7 @@ fn texts_by_first_host(groups: &[Group]) -> BTreeMap<HostId, Vec<ChangePosition>
 /// Returns the whole new text that an edit is about. `reference` names its resource on this host.
 fn new_content(host: &HostCatalog, tree: &Tree, reference: &str, edit: &Edit) -> Option<Content> {
     if edit.role == Role::Assembled {
-        let path = reference.strip_prefix("Concat[")?.strip_suffix(']')?;
+        let path = reference.strip_circumfix("Concat[", ']')?;
         return Some(host.file_at(tree, path)?.content);
     }
     let resource = host.catalog.resources.iter().find(|resource| resource.is_named(reference))?;

@@ -10,7 +10,7 @@ use strata_files::path::PathExt as _;
 use strata_site::diff::{Gap, is_document};
 
 use super::{TreeSide, is_for_tests};
-use crate::diff::gaps;
+use crate::diff::{gaps, is_manifest};
 
 impl TreeSide<'_> {
     /// Classifies a file by its own path, or else by the paths through links that lead to it.
@@ -45,16 +45,13 @@ impl TreeSide<'_> {
         if self.is_puppetfile_above(path) {
             return Some(gaps::PUPPETFILE);
         }
-        let is_manifest = path.extension() == Some("pp".as_ref());
+        let is_manifest = is_manifest(path);
         if path == self.main_manifest || (is_manifest && path.starts_with(&self.main_manifest)) {
             return Some(gaps::CODE);
         }
 
         let home = self.home_of(path).map(|(home, _)| &home.identity);
-        let mut parent = match home {
-            Some(home) => home.clone(),
-            None => PathBuf::from(&changes.root),
-        };
+        let mut parent = home.cloned().unwrap_or_else(|| PathBuf::from(&changes.root));
         for name in inside {
             if is_for_tests(Path::new(name)) || name == "plans" {
                 return None;

@@ -1,5 +1,7 @@
 //! Tells what a changed file is to one Hiera tree in one revision: data, configuration, code or none of them.
 //!
+//! [`TreeChanges`](super::tree_changes::TreeChanges) asks these questions to classify each changed file.
+//!
 //! Paths are *identities*, as in [`Changes`], so a file has the same path however the tree reaches it.
 //! The *home* of a file is the directory of its module, or else of its environment.
 //! A [`Gap`] is the reason why a comparison of keys cannot cover the file.
@@ -18,7 +20,6 @@ use strata_site::diff::{Gap, is_document};
 
 use crate::code::{main_manifest_path, puppetfile};
 use crate::diff::gaps;
-use crate::fleet::Part;
 use crate::{Site, module_directories};
 
 /// One tree on one side of the comparison.
@@ -48,8 +49,7 @@ impl Home {
 }
 
 impl<'s> TreeSide<'s> {
-    pub(super) fn new(part: &'s Part) -> Self {
-        let site = &part.site;
+    pub(super) fn new(site: &'s Site) -> Self {
         let layout = site.tree.layout();
         let files = site.tree.files();
 
@@ -110,15 +110,9 @@ impl<'s> TreeSide<'s> {
 
     /// Whether a file is in the directory that has the `hiera.yaml` of a layer.
     fn is_below_config_of(&self, layer: &Layer, path: &str) -> bool {
-        for (config, config_layer) in &self.configs {
-            if config_layer == layer
-                && let Some(directory) = Path::new(config).parent()
-                && Path::new(path).starts_with(directory)
-            {
-                return true;
-            }
-        }
-        false
+        let configs = self.configs.iter().filter(|(_, of_config)| *of_config == layer);
+        let mut directories = configs.filter_map(|(config, _)| Path::new(config).parent());
+        directories.any(|directory| Path::new(path).starts_with(directory))
     }
 
     /// Whether `path` is the file called `name` at the top of the environment.
@@ -126,18 +120,17 @@ impl<'s> TreeSide<'s> {
         path == self.site.tree.files().identity(&format!("{}/{name}", self.environment.name))
     }
 
-    /// Whether a command in `environment.conf` has the name of a file. If that command fails, so do all hosts.
+    /// Whether a command in `environment.conf`, such as `config_version`, names a file.
+    ///
+    /// The server runs that command, and all hosts fail if it does.
     pub(super) fn is_run_by_server(&self, path: &str) -> bool {
         let name = Path::new(path).file_name();
-        for (_, command) in &self.site.code.environment().layout().untried_settings {
-            if command.split_whitespace().any(|word| Path::new(word).file_name() == name) {
-                return true;
-            }
-        }
-        false
+        let settings = &self.site.code.environment().layout().untried_settings;
+        let mut words = settings.iter().flat_map(|(_, command)| command.split_whitespace());
+        words.any(|word| Path::new(word).file_name() == name)
     }
 
-    /// Whether a directory has modules or the environment, and so more than data.
+    /// Whether a directory contains a module or the environment, and so holds more than data.
     pub(super) fn has_home_in(&self, directory: &str) -> bool {
         self.homes().any(|home| home.identity.starts_with(directory))
     }
@@ -174,9 +167,9 @@ impl<'s> TreeSide<'s> {
             || NAMES.iter().any(|name| top == Path::new(name))
     }
 
-    /// Whether hosts take a module, or else data, from where the Puppetfile puts that module.
+    /// Whether hosts use the directory in which the Puppetfile installs a module, as that module or as data.
     ///
-    /// If not, something installs it elsewhere, and the files at that place say nothing.
+    /// If not, they get the module from elsewhere, and comparing that directory says nothing about them.
     pub(super) fn uses_as_listed(&self, module: &str) -> bool {
         let tree = &self.site.tree;
         let Some(place) = puppetfile::place_of(tree, module) else { return true };
@@ -273,12 +266,7 @@ impl<'s> TreeSide<'s> {
 
     /// Returns the home that a path is in, and the rest of the path. A module wins over its environment.
     fn home_of<'p>(&self, path: &'p Path) -> Option<(&Home, &'p Path)> {
-        for home in self.homes().rev() {
-            if let Ok(inside) = path.strip_prefix(&home.identity) {
-                return Some((home, inside));
-            }
-        }
-        None
+        self.homes().rev().find_map(|home| Some((home, path.strip_prefix(&home.identity).ok()?)))
     }
 
     /// Whether a directory has a file or a directory of this name.

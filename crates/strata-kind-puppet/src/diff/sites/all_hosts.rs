@@ -1,4 +1,4 @@
-//! Compares the keys of each host in two fleets.
+//! Compares the keys of each host in two fleets, such as two revisions. It is the first step of such a diff.
 //!
 //! It first finds the *touched* keys, whose inputs differ in some tree. It then looks up each of them once
 //! for each group of hosts that read the same files and have the same variables. Both steps run on all cores.
@@ -14,12 +14,11 @@ use strata_value::Value;
 
 use super::one_key::{HostQuestion, KeyDifference, Omissions, compare_results};
 use super::{MergeSource, broken_layers};
-use crate::Fleet;
-use crate::diff::catalogs;
-use crate::diff::gaps;
 use crate::diff::unchanged::SitePair;
+use crate::diff::{catalogs, gaps, used_secrets};
 use crate::fleet::Part;
 use crate::question::Question;
+use crate::{Fleet, Site};
 
 /// The hosts of one tree, on both sides.
 struct PartPair<'f> {
@@ -58,7 +57,8 @@ impl Fleet {
         }
         groups.add(broken);
 
-        let touched = parallel::map(&keys, |key| is_touched(key, &pairs).then_some(key));
+        let is_touched = |key| pairs.iter().any(|pair| pair.differing_questions(key).is_some());
+        let touched = parallel::map(&keys, |key| is_touched(key).then_some(key));
         let touched: Vec<_> = touched.into_iter().flatten().collect();
         if !touched.is_empty() {
             // The code says which keys are secrets.
@@ -77,13 +77,12 @@ impl Fleet {
         }
 
         // Changed options may apply to keys that only the private data has.
-        let lacks_private_data = new.parts.iter().any(|part| part.site.has_absent_data());
-        if lacks_private_data && catalogs::has_other_options(OldAndNew { old: self, new }) {
+        let lacks_private_data = new.sites().any(Site::has_absent_data);
+        if lacks_private_data && catalogs::has_other_options(fleets) {
             found.gaps.entry(Gap::PRIVATE_DATA).or_default().insert("lookup_options".to_owned());
         }
-        found.written_secrets =
-            crate::diff::used_secrets::moved_in_trees(OldAndNew { old: self, new });
-        let used = crate::diff::used_secrets::used_in_trees(OldAndNew { old: self, new }, &found);
+        found.written_secrets = used_secrets::moved_in_trees(fleets);
+        let used = used_secrets::used_in_trees(fleets, &found);
         found.written_secrets.extend(&used);
         found.has_samples = new.has_samples();
         found.is_of_module = new.is_of_module();
@@ -110,19 +109,14 @@ impl Fleet {
 
 /// Reads the Puppet code on all cores. Otherwise the first worker to need it would make the others wait.
 fn read_code(fleets: OldAndNew<&Fleet>) {
-    for fleet in fleets {
-        for part in &fleet.parts {
-            part.site.code.read();
-        }
+    for site in fleets.into_iter().flat_map(Fleet::sites) {
+        site.code.read();
     }
 }
 
-/// Whether the inputs of a key differ in some tree.
-fn is_touched(key: &LookupKey, pairs: &[PartPair<'_>]) -> bool {
-    pairs.iter().any(|pair| pair.differing_questions(key).is_some())
-}
-
-/// Compares one key for all hosts. `new_fleet` has the variables that may stand for parts of the edits.
+/// Compares one key for all hosts.
+///
+/// It then folds the edits that differ only by the name of a host, or by one of its variables in `new_fleet`.
 fn compare_key(
     key: &LookupKey,
     pairs: &[PartPair<'_>],
@@ -217,16 +211,12 @@ impl<'f> PartPair<'f> {
         omissions: &mut Omissions,
     ) {
         let host = hosts[0];
-        let asked = OldAndNew {
-            old: HostQuestion { question: &questions.old, host },
-            new: HostQuestion { question: &questions.new, host },
-        };
+        let asked = questions.as_ref().map(|question| HostQuestion { question, host });
         let is_secret_elsewhere = || false;
         match compare_results(key.as_str(), asked, self.paths, is_secret_elsewhere) {
             KeyDifference::Edits(edits) if edits.is_empty() => {}
             KeyDifference::Edits(edits) => {
-                let sources =
-                    OldAndNew { old: questions.old.sources(), new: questions.new.sources() };
+                let sources = questions.as_ref().map(Question::sources);
                 tally.add(&self.new.in_fleet(hosts), edits, Some(sources));
             }
             KeyDifference::Possible => omissions.possible.extend(self.new.in_fleet(hosts)),
@@ -241,7 +231,7 @@ impl<'f> PartPair<'f> {
         let failures = sites.into_iter().flat_map(broken_layers::failures);
         for hosts in self.new.site.hosts.by_sets(failures.map(|failure| &*failure.hosts)) {
             let host = hosts[0];
-            let edits = broken_layers::edits(sites, OldAndNew { old: host, new: host }, keys);
+            let edits = broken_layers::edits(sites, OldAndNew::same(host), keys);
             tally.add(&self.new.in_fleet(&hosts), edits, None);
         }
     }

@@ -13,9 +13,8 @@ mod two_hosts;
 
 use strata_files::OldAndNew;
 use strata_hiera::LookupKey;
-use strata_site::diff::{Diff, DiffPaths, Ledger};
+use strata_site::diff::{Diff, Ledger};
 use strata_site::layers::diff::WantedKeys;
-use strata_site::model::HostId;
 
 use super::broken_files;
 use super::remainder::{self, with_texts_filtered};
@@ -46,7 +45,8 @@ impl MergeSource {
 impl Fleet {
     /// Compares each host with the host at the same position in `new`, for the wanted root keys.
     ///
-    /// Without `is_wanted`, it compares all root keys, and the catalogs if the site has any. The fleets may differ in their trees, as two revisions do, or in the facts of their hosts.
+    /// Without `is_wanted`, it compares all root keys, and the catalogs if the site has any.
+    /// The fleets may differ in their trees, as two revisions do, or in the facts of their hosts.
     ///
     /// # Panics
     ///
@@ -62,48 +62,32 @@ impl Fleet {
         &self,
         new: &Self,
         mut ledger: Ledger<'_>,
-        is_wanted: Option<&dyn Fn(&str) -> bool>,
+        is_wanted: WantedKeys<'_>,
         samples: Option<OldAndNew<&Self>>,
     ) -> Diff {
+        let fleets = OldAndNew { old: self, new };
         let wants_everything = is_wanted.is_none();
         if wants_everything && (self.has_catalogs() || new.has_catalogs()) {
             let found = self.compare_catalogs(new, samples, &mut ledger);
-            let sites = new.parts.iter().map(|part| &part.site);
-            let missing_modules = sites
+            let missing_modules = new
+                .sites()
                 .flat_map(|site| site.code.environment().layout().missing_modules.clone())
                 .collect();
             let diff = Diff { missing_modules, ..ledger.settle(found) };
-            return with_texts_filtered(diff, OldAndNew { old: self, new });
+            return with_texts_filtered(diff, fleets);
         }
         let is_wanted = is_wanted.unwrap_or(&|_| true);
         let mut found = self.diff_keys(new, is_wanted, ledger.value_paths, MergeSource::OfOptions);
-        if let Some(files) = TreeChanges::sort(OldAndNew { old: self, new }, &mut ledger) {
+        if let Some(files) = TreeChanges::sort(fleets, &mut ledger) {
             files.close_without_catalogs(&mut ledger);
             if wants_everything {
                 remainder::add_texts(&files, &[], &|_| Vec::new(), &ledger, &mut found);
-                if !ledger.others_may_change() {
-                    broken_files::add_code(&files, &mut found);
-                }
-                broken_files::add_puppetfiles(&files, &mut found);
+                broken_files::add_errors(&files, &mut found, &ledger);
             }
         }
         for host in ledger.host_ids() {
             ledger.close_host(host);
         }
-        with_texts_filtered(ledger.settle(found), OldAndNew { old: self, new })
-    }
-
-    /// Compares two hosts. Without `is_wanted`, it compares all root keys and the catalogs. The result has one host, whose id is 0.
-    pub fn diff_hosts(
-        &self,
-        hosts: OldAndNew<HostId>,
-        is_wanted: WantedKeys<'_>,
-        paths: DiffPaths<'_>,
-    ) -> Diff {
-        if is_wanted.is_none() && self.has_catalogs() {
-            return self.diff_catalogs_of_hosts(hosts);
-        }
-        let is_wanted = is_wanted.unwrap_or(&|_| true);
-        self.diff_values_of_hosts(hosts, is_wanted, paths, MergeSource::OfOptions)
+        with_texts_filtered(ledger.settle(found), fleets)
     }
 }

@@ -1,5 +1,7 @@
 //! Compares the old and the new result of one key, and records what that comparison cannot show.
 //!
+//! A diff calls this for one host of each group that shares its results, or for the two hosts that it compares.
+//!
 //! Equal results do not always prove that nothing changes. A sample lacks variables that real hosts have,
 //! and the checkout may lack private data that the server has.
 
@@ -8,7 +10,7 @@ use strata_hiera::LookupKey;
 use strata_site::diff::{DiffPaths, Differences, Edit, Gap, Gaps};
 use strata_site::model::{HostId, State};
 
-use crate::diff::unchanged::is_same_order;
+use crate::diff::unchanged::is_identical;
 use crate::fleet::Part;
 use crate::question::Question;
 
@@ -52,9 +54,7 @@ pub(super) fn compare_results(
     if old.question.is_in_doubt(old.host) || new.question.is_in_doubt(new.host) {
         let old_inputs = old.question.inputs_of(old.host);
         let new_inputs = new.question.inputs_of(new.host);
-        if edits.is_empty()
-            && (old_inputs != new_inputs || !is_same_order(&old_inputs, &new_inputs))
-        {
+        if edits.is_empty() && !is_identical(&old_inputs, &new_inputs) {
             return KeyDifference::Possible;
         }
         for edit in &mut edits {

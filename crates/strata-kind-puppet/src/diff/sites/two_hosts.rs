@@ -6,44 +6,52 @@ use strata_files::OldAndNew;
 use strata_hiera::LookupKey;
 use strata_site::diff::tally::Tally;
 use strata_site::diff::{Diff, DiffPaths, Differences, Gap, GroupCollector, Ledger};
+use strata_site::layers::diff::WantedKeys;
 use strata_site::model::{HostId, host_name};
 
 use super::one_key::{HostQuestion, KeyDifference, Omissions, compare_results};
 use super::{MergeSource, broken_layers};
 use crate::Fleet;
-use crate::diff::gaps;
 use crate::diff::inputs::HostInputs;
+use crate::diff::{gaps, used_secrets};
 use crate::fleet::Part;
 
 /// The diff of two hosts lists its changes under a single host, which has this id.
 const ONLY_HOST: HostId = 0;
 
 impl Fleet {
-    /// Makes the diff of the wanted root keys. Its only host has the name of the new one.
-    pub(super) fn diff_values_of_hosts(
+    /// Compares two hosts. Without `is_wanted`, it compares all root keys and the catalogs.
+    ///
+    /// The result has one host, with the id 0 and the name of the new host.
+    pub fn diff_hosts(
         &self,
         hosts: OldAndNew<HostId>,
-        is_wanted: &dyn Fn(&str) -> bool,
+        is_wanted: WantedKeys<'_>,
         paths: DiffPaths<'_>,
-        merges: MergeSource,
     ) -> Diff {
-        let mut ledger = Ledger::of_hosts(&[host_name(&self.hosts()[hosts.new as usize])]);
-        let found = self.diff_keys_of_hosts(hosts, is_wanted, paths, merges);
-        ledger.close_host(ONLY_HOST);
+        let names = [host_name(&self.hosts()[hosts.new as usize])];
+        let mut ledger = Ledger::of_hosts(&names);
+        let found = if is_wanted.is_none() && self.has_catalogs() {
+            self.compare_catalogs_of_hosts(hosts, &names, &mut ledger)
+        } else {
+            ledger.close_host(ONLY_HOST);
+            let is_wanted = is_wanted.unwrap_or(&|_| true);
+            self.diff_keys_of_hosts(hosts, is_wanted, paths, MergeSource::OfOptions)
+        };
         ledger.settle(found)
     }
 
     /// Compares the wanted root keys of an old and a new host.
     pub(crate) fn diff_keys_of_hosts(
         &self,
-        OldAndNew { old: old_id, new: new_id }: OldAndNew<HostId>,
+        ids: OldAndNew<HostId>,
         is_wanted: &dyn Fn(&str) -> bool,
         paths: DiffPaths<'_>,
         merges: MergeSource,
     ) -> Differences {
-        let keys = self.wanted_keys_of(OldAndNew { old: old_id, new: new_id }, is_wanted);
-        let (old_part, old_host) = self.place(old_id);
-        let (new_part, new_host) = self.place(new_id);
+        let keys = self.wanted_keys_of(ids, is_wanted);
+        let (old_part, old_host) = self.place(ids.old);
+        let (new_part, new_host) = self.place(ids.new);
         let sites = OldAndNew { old: &old_part.site, new: &new_part.site };
         let hosts = OldAndNew { old: old_host, new: new_host };
         let sources = sites.map(|site| &**site.sources());
@@ -51,7 +59,7 @@ impl Fleet {
         let mut tally = Tally::default();
         tally.add(&[ONLY_HOST], broken_layers::edits(sites, hosts, &keys), None);
 
-        let mut all_omissions = Vec::new();
+        let mut found = Differences::default();
         for key in keys {
             let old = merges.ask(sites.old, key);
             let new = merges.ask(sites.new, key);
@@ -70,17 +78,13 @@ impl Fleet {
                 KeyDifference::Unknown => omissions.is_unknown = true,
                 KeyDifference::OfPrivateData => omissions.add_gap(Gap::PRIVATE_DATA, key.as_str()),
             }
-            all_omissions.push((key, omissions));
+            omissions.add_to(&mut found, key);
         }
 
         let groups = GroupCollector::default();
         groups.add(tally);
-        let mut found = groups.finish();
-        for (key, omissions) in all_omissions {
-            omissions.add_to(&mut found, key);
-        }
-        found.written_secrets =
-            crate::diff::used_secrets::used_in_trees(OldAndNew { old: self, new: self }, &found);
+        found.groups = groups.finish().groups;
+        found.written_secrets = used_secrets::used_in_trees(OldAndNew::same(self), &found);
         found.has_samples = self.has_samples();
         found.is_of_module = self.is_of_module();
         found
@@ -92,10 +96,7 @@ impl Fleet {
         hosts: OldAndNew<HostId>,
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> Vec<&LookupKey> {
-        let mut keys = Vec::new();
-        for host in hosts {
-            keys.extend(self.keys_of(host));
-        }
+        let mut keys: Vec<_> = hosts.into_iter().flat_map(|host| self.keys_of(host)).collect();
         keys.retain(|key| is_wanted(key.as_str()));
         keys.sort_by_key(|key| key.as_str());
         keys.dedup_by_key(|key| key.root());

@@ -19,7 +19,7 @@ impl<'t> TreeChanges<'t> {
     /// Accounts for one changed file, as one side of a tree sees it.
     pub(super) fn add_path(&mut self, side: &TreeSide<'_>, path: &'t str, ledger: &mut Ledger<'_>) {
         if side.is_in_other_environment(path) && !self.is_linked(path) {
-            // If hosts use that environment, its own sides say more.
+            // If hosts use that environment, it is a tree of its own, which classifies the file too.
             if !self.try_unnamed_data(side, path, ledger) {
                 self.foreign.entry(path).or_insert_with(|| file_name(path));
             }
@@ -55,9 +55,9 @@ impl<'t> TreeChanges<'t> {
         }
     }
 
-    /// Whether the function of a level may read a file for any host.
+    /// Whether the Ruby function of a level may read a file for any host.
     ///
-    /// From its own path, such a function can find any data file.
+    /// Such a function gets one path from Hiera, and can derive the path of any other data file from it.
     fn may_be_found_by_function(&self, side: &TreeSide<'_>, path: &str) -> bool {
         // A typical host is only an example, so the usual readers are enough.
         if side.site.is_typical && (self.data.contains_key(path) || !side.has_file(path)) {
@@ -80,7 +80,8 @@ impl<'t> TreeChanges<'t> {
     fn try_data(&mut self, side: &TreeSide<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(&id) = side.data_files.get(path) else {
             let is_custom_data = side.is_in_custom_datadir(path) && !is_document(Path::new(path));
-            // The side that has a file knows whether a plain level names it, as it does a new host's own file.
+            // A side that lacks the file cannot tell whether a plain level names it, so it leaves no gap.
+            // An example is the old side of a new host's own file.
             if is_custom_data && side.has_file(path) {
                 self.data.insert(path, side.name(path, self.changes));
                 self.add_gap_of_level(side, path, gaps::LEVEL, ledger);
@@ -92,7 +93,8 @@ impl<'t> TreeChanges<'t> {
         ledger.rename(path, file.text.name());
         self.data.insert(path, file.text.name().to_owned());
         let mut is_read = file.is_read;
-        // Otherwise the file has a sample of its own. With a list, only a host with further facts would read it.
+        // Strata usually makes up a sample for each data file. If the site lists its hosts instead,
+        // a file counts as read only if some host reads it for certain.
         if side.site.is_typical && !ledger.listed.is_empty() {
             let mut sources = hierarchy.sources.iter();
             is_read = sources.any(|source| source.file == Some(id) && source.slot.is_certain);
@@ -145,17 +147,15 @@ impl<'t> TreeChanges<'t> {
     /// Handles a file that Puppet runs, renders or serves.
     fn try_code(&mut self, side: &TreeSide<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(gap) = side.gap_of_linked_code(path, self.changes) else { return false };
+        let inside = side.inside_home(path, self.changes);
         if gap == gaps::CODE && self.differs_only_in_comments(path) {
-            if side.inside_home(path, self.changes).starts_with("manifests")
-                && side.is_in_module(path)
-            {
+            if inside.starts_with("manifests") && side.is_in_module(path) {
                 self.reformatted.insert(path);
             }
             ledger.close_harmless(path);
             return true;
         }
         self.code_may_differ = true;
-        let inside = side.inside_home(path, self.changes);
         let is_manifest = gap == gaps::CODE && inside.iter().any(|name| name == "manifests");
         self.non_manifests_may_differ |= !is_manifest;
         self.add_pending(side, path, gap);
@@ -255,7 +255,7 @@ impl<'t> TreeChanges<'t> {
             self.add_pending(side, path, gap);
         } else {
             ledger.leave_open(path, gap);
-            self.code_may_differ |= side.site.interpreted_levels().next().is_some();
+            self.code_may_differ |= side.site.has_level_in_ruby();
         }
     }
 
@@ -282,24 +282,18 @@ fn may_be_deployed(side: &TreeSide<'_>, path: &str) -> bool {
             continue;
         }
         let (datadir, _) = level.datadir();
-        let Some(datadir_name) = last_literal_name(datadir) else { continue };
+        let is_literal = |name: &&str| !name.is_empty() && !name.contains("%{");
+        let Some(datadir_name) = datadir.rsplit('/').find(is_literal) else { continue };
         let is_in_namesake = path.split('/').any(|name| name == datadir_name)
             && !Path::new(path).starts_with(datadir);
-        if !is_in_namesake {
-            continue;
-        }
-        let lacks_datadir =
-            absent(&side.site.tree, level).iter().any(|data| data.position.is_none());
-        if lacks_datadir {
+        // The missing data has no position among the paths if the whole `datadir` is missing.
+        if is_in_namesake
+            && absent(&side.site.tree, level).iter().any(|data| data.position.is_none())
+        {
             return true;
         }
     }
     false
-}
-
-/// Returns the last name in a path that has no token.
-fn last_literal_name(path: &str) -> Option<&str> {
-    path.rsplit('/').find(|name| !name.is_empty() && !name.contains("%{"))
 }
 
 /// Whether a file configures the server or r10k, or belongs to a node classifier. No code names those.

@@ -1,15 +1,22 @@
-//! Compares the old and the new content of one changed file, to tell whether Puppet can notice the change.
+//! Compares the old and the new content of changed files: whether Puppet can notice a change, and which keys differ.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
-use strata_files::OldAndNew;
+use hashbrown::HashMap;
+use strata_files::{DiffSide, OldAndNew};
 use strata_hiera::DataProvider;
+use strata_hiera::index::Reader;
+use strata_site::diff::Gap;
+use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::uncommented::uncommented_lines;
-use strata_value::{Map, Value};
+use strata_value::{Key, Map, Value};
 
 use super::TreeChanges;
+use crate::data_file::DataFile;
+use crate::diff::is_manifest;
 use crate::diff::side::TreeSide;
-use crate::diff::unchanged::is_same_order;
+use crate::diff::unchanged::{is_identical, is_same_order};
 
 impl TreeChanges<'_> {
     /// Whether a manifest, an `environment.conf` or a `hiera.yaml` is the same apart from its comments.
@@ -19,13 +26,15 @@ impl TreeChanges<'_> {
         if path.ends_with("environment.conf") || path.ends_with("hiera.yaml") {
             return uncommented_lines(&old).eq(uncommented_lines(&new));
         }
-        path.extension() == Some("pp".as_ref()) && strata_puppet::is_same_code(&old, &new)
+        is_manifest(path) && strata_puppet::is_same_code(&old, &new)
     }
 
-    /// Whether a byte order mark makes Puppet misread the two versions of a YAML file in different ways.
-    pub(super) fn is_misread_differently(&self, path: &str) -> bool {
+    /// Returns a gap if a byte order mark makes Puppet misread the two versions of a YAML file in different ways.
+    pub(super) fn gap_of_misreading(&self, path: &str) -> Option<Gap> {
         let OldAndNew { old, new } = self.texts(path);
-        old.as_deref().and_then(misread_line) != new.as_deref().and_then(misread_line)
+        let differs =
+            old.as_deref().and_then(misread_line) != new.as_deref().and_then(misread_line);
+        differs.then_some(Gap::BYTE_ORDER_MARK)
     }
 
     /// Whether both versions of a `metadata.json` are equally valid, and name the same data provider.
@@ -36,6 +45,62 @@ impl TreeChanges<'_> {
         // With `strict = error`, Puppet skips a module whose metadata is not JSON (`read_metadata` in module.rb).
         is_json_or_missing(old.as_deref()) == is_json_or_missing(new.as_deref())
             && old_provider == new_provider
+    }
+
+    /// Parses both versions of a file in [`Self::data`] as YAML. A side without a map is empty.
+    ///
+    /// If one side is invalid YAML, both are empty, because the keys of the other would all seem to differ.
+    pub(crate) fn maps(&self, path: &str) -> OldAndNew<Map> {
+        let texts = self.texts(path);
+        let read = |side: DiffSide| {
+            let Some(text) = texts[side].as_deref() else { return Some(Map::default()) };
+            let sources = self.fleets[side].trees().next()?.sources();
+            let file = sources.add_private(&self.data[path], text.into());
+            Some(Reader::Yaml.parse(&file).ok()?.value.as_map().cloned().unwrap_or_default())
+        };
+        match OldAndNew::from_fn(read) {
+            OldAndNew { old: Some(old), new: Some(new) } => OldAndNew { old, new },
+            _ => OldAndNew::default(),
+        }
+    }
+
+    /// Lists the root keys that differ in a file in [`Self::data`].
+    pub(crate) fn changed_keys(&self, path: &str) -> Vec<Key> {
+        let OldAndNew { old, new } = self.maps(path);
+        let mut changed = Vec::new();
+        for key in keys_of_both(&old, &new) {
+            match (old.get(key), new.get(key)) {
+                (Some(old), Some(new)) if is_identical(old, new) => {}
+                _ => changed.push(key),
+            }
+        }
+        changed
+    }
+
+    /// Finds the root keys that leave one changed file and arrive in another with the same value.
+    ///
+    /// Each key has the names of its old file and of its new one.
+    pub(crate) fn moved_keys(&self) -> BTreeMap<String, OldAndNew<String>> {
+        let mut old_files = HashMap::new();
+        let mut arrivals = Vec::new();
+        for (path, name) in &self.data {
+            let OldAndNew { old, new } = self.maps(path);
+            for removed in old.iter().filter(|entry| new.get(entry.key).is_none()) {
+                old_files.entry((removed.key, removed.value.clone())).or_insert(name);
+            }
+            for added in new.iter().filter(|entry| old.get(entry.key).is_none()) {
+                arrivals.push((added.clone(), name));
+            }
+        }
+        let mut moved = BTreeMap::new();
+        for (entry, new) in arrivals {
+            if let Some(&old) = old_files.get(&(entry.key, entry.value)) {
+                moved
+                    .entry(entry.key.to_string())
+                    .or_insert(OldAndNew { old, new }.map(String::clone));
+            }
+        }
+        moved
     }
 }
 
@@ -57,10 +122,9 @@ pub(super) fn add_reordered_keys(
     path: &str,
     keys: &mut Vec<&'static str>,
 ) {
-    let Some(old) = entries_of(&sides.old, path) else { return };
-    let Some(new) = entries_of(&sides.new, path) else { return };
-    for entry in new {
-        if let Some(old_value) = old.get(entry.key)
+    let Some(OldAndNew { old, new }) = data_files(sides, path) else { return };
+    for entry in &new.map {
+        if let Some(old_value) = old.map.get(entry.key)
             && *old_value == entry.value
             && !is_same_order(old_value, &entry.value)
         {
@@ -69,21 +133,17 @@ pub(super) fn add_reordered_keys(
     }
 }
 
-/// Whether both sides have a data file with the same values in the same order.
+/// Whether both sides have a data file with the same values in the same order, and without errors or warnings.
 pub(super) fn has_same_data(sides: &OldAndNew<TreeSide<'_>>, path: &str) -> bool {
-    let Some(old) = valid_data_of(&sides.old, path) else { return false };
-    let Some(new) = valid_data_of(&sides.new, path) else { return false };
-    old == new && is_same_order(&old, &new)
+    let Some(OldAndNew { old, new }) = data_files(sides, path) else { return false };
+    old.diagnostics.is_empty()
+        && new.diagnostics.is_empty()
+        && is_identical(&Value::map(old.map.clone()), &Value::map(new.map.clone()))
 }
 
-fn entries_of<'s>(side: &TreeSide<'s>, path: &str) -> Option<&'s Map> {
-    let id = *side.data_files.get(path)?;
-    Some(&side.site.hierarchy.files[id].map)
-}
-
-/// Returns the whole content of a data file, unless reading it gave an error or a warning.
-fn valid_data_of(side: &TreeSide<'_>, path: &str) -> Option<Value> {
-    let id = *side.data_files.get(path)?;
-    let file = &side.site.hierarchy.files[id];
-    if file.diagnostics.is_empty() { Some(Value::map(file.map.clone())) } else { None }
+/// Returns both versions of a data file, if a level names it on both sides.
+fn data_files<'s>(sides: &OldAndNew<TreeSide<'s>>, path: &str) -> Option<OldAndNew<&'s DataFile>> {
+    let old = &sides.old.site.hierarchy.files[*sides.old.data_files.get(path)?];
+    let new = &sides.new.site.hierarchy.files[*sides.new.data_files.get(path)?];
+    Some(OldAndNew { old, new })
 }

@@ -37,7 +37,6 @@ use crate::hierarchy::is_data;
 
 /// The changed files of two fleets, sorted by what they are to the trees.
 pub(super) struct TreeChanges<'t> {
-    /// The old and the new fleet.
     pub fleets: OldAndNew<&'t Fleet>,
     pub changes: &'t Changes,
     /// The data files that a level can name. Maps each identity to the path as the user knows it.
@@ -101,8 +100,7 @@ impl<'t> TreeChanges<'t> {
             non_manifests_may_differ: false,
         };
         let paths = ledger.open_paths();
-        let OldAndNew { old: old_fleet, new: new_fleet } = fleets;
-        for (old, new) in old_fleet.parts.iter().zip(&new_fleet.parts) {
+        for (old, new) in fleets.old.parts.iter().zip(&fleets.new.parts) {
             sorted.add_tree(OldAndNew { old, new }, &paths, ledger);
         }
 
@@ -180,9 +178,9 @@ impl<'t> TreeChanges<'t> {
             names.add(inside);
         }
         let mut texts = Vec::new();
-        for part in self.fleets.into_iter().flat_map(|fleet| &fleet.parts) {
-            texts.extend(part.site.code.texts());
-            texts.extend(part.site.hierarchy.files_in_use().map(|file| &**file.text.text()));
+        for site in self.fleets.into_iter().flat_map(Fleet::sites) {
+            texts.extend(site.code.texts());
+            texts.extend(site.hierarchy.files_in_use().map(|file| &**file.text.text()));
         }
         let found_names = names.named_in(&texts);
         let mut named_files = BTreeSet::new();
@@ -196,18 +194,19 @@ impl<'t> TreeChanges<'t> {
 
     /// Sorts the changed paths by what they are to the old and the new state of one tree.
     fn add_tree(&mut self, parts: OldAndNew<&Part>, paths: &[&'t str], ledger: &mut Ledger<'_>) {
-        let sides = parts.map(TreeSide::new);
+        let sides = parts.map(|part| TreeSide::new(&part.site));
         for side in &sides {
             for path in paths {
                 self.add_path(side, path, ledger);
             }
-            unseen::add_gaps(side, self.changes, ledger);
+            unseen::add_untracked_data(side, self.changes, ledger);
+            unseen::add_absent_submodules(side, self.changes, ledger);
         }
         for path in paths {
             contents::add_reordered_keys(&sides, path, &mut self.reordered_keys);
             let is_hiera_file = sides.old.is_hiera_file(path) || sides.new.is_hiera_file(path);
-            if is_hiera_file && self.is_misread_differently(path) {
-                ledger.leave_open(path, Gap::BYTE_ORDER_MARK);
+            if is_hiera_file && let Some(gap) = self.gap_of_misreading(path) {
+                ledger.leave_open(path, gap);
             }
             if self.may_be_unknown_data(&sides.old, path)
                 && self.may_be_unknown_data(&sides.new, path)
@@ -217,7 +216,7 @@ impl<'t> TreeChanges<'t> {
         }
         self.add_readers(parts, &sides, paths);
         if !self.hierarchies.is_empty() {
-            levels::add_gaps(OldAndNew { old: sides.old.site, new: sides.new.site }, ledger);
+            levels::add_gaps(parts.map(|part| &part.site), ledger);
         }
         self.add_puppetfile_lines(&sides, ledger);
     }
@@ -262,10 +261,8 @@ impl<'t> TreeChanges<'t> {
         let OldAndNew { old, new } = sides;
         let mut compared = self.changes.modules.clone();
         compared.retain(|module| old.uses_as_listed(module) && new.uses_as_listed(module));
-        for line in puppetfile::changed_lines(
-            OldAndNew { old: &old.site.tree, new: &new.site.tree },
-            &compared,
-        ) {
+        let trees = OldAndNew { old: &old.site.tree, new: &new.site.tree };
+        for line in puppetfile::changed_lines(trees, &compared) {
             ledger.add_gap(gaps::PUPPETFILE, line);
             self.note_other_files();
         }

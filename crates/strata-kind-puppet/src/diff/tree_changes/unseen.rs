@@ -12,13 +12,8 @@ use strata_site::diff::{Gap, Ledger};
 
 use crate::diff::side::TreeSide;
 
-/// Adds a gap for the untracked data and the absent submodules that matter to one side of a tree.
-pub(super) fn add_gaps(side: &TreeSide<'_>, changes: &Changes, ledger: &mut Ledger<'_>) {
-    add_untracked_data(side, changes, ledger);
-    add_absent_submodules(side, changes, ledger);
-}
-
-fn add_untracked_data(side: &TreeSide<'_>, changes: &Changes, ledger: &mut Ledger<'_>) {
+/// Adds a gap for the data files that hosts read, but that git does not track.
+pub(super) fn add_untracked_data(side: &TreeSide<'_>, changes: &Changes, ledger: &mut Ledger<'_>) {
     let own_files = own_data_files(side);
     let untracked: BTreeSet<&Path> = changes.untracked.iter().map(Path::new).collect();
     let changed_paths: BTreeSet<&Path> = changes.changed.iter().map(Path::new).collect();
@@ -59,7 +54,11 @@ fn untracked_around<'u>(file: &Path, untracked: &BTreeSet<&'u Path>) -> Option<&
 ///
 /// An absent file may have the options that decide whether a change counts. A changed hierarchy
 /// may also start or stop reading it.
-fn add_absent_submodules(side: &TreeSide<'_>, changes: &Changes, ledger: &mut Ledger<'_>) {
+pub(super) fn add_absent_submodules(
+    side: &TreeSide<'_>,
+    changes: &Changes,
+    ledger: &mut Ledger<'_>,
+) {
     if !changes.changed.iter().any(|path| side.is_hiera_file(path)) {
         return;
     }

@@ -1,4 +1,7 @@
 //! Compares the attributes of a resource that both catalogs have.
+//!
+//! A value is *opaque* if Strata cannot compute it. If such a value may differ, its edit gets a *doubt*: the reason
+//! why the edit is only possible.
 
 use strata_files::{DiffSide, OldAndNew};
 use strata_puppet::catalog::{Resource, differs, forms};
@@ -26,12 +29,11 @@ impl<'p> HostPair<'p> {
         self.add_property(resources, "collected", collected);
         self.add_property(resources, "contained_in", contained_in);
         // Opaque values may decide whether the host gets the resource, and what else it has.
-        let OldAndNew { old, new } = resources;
-        let conditions = OldAndNew { old: old.condition.as_ref(), new: new.condition.as_ref() };
-        self.add_opaque_input(resources, conditions);
-        let other_parameters =
-            OldAndNew { old: old.other_parameters.as_ref(), new: new.other_parameters.as_ref() };
-        self.add_opaque_input(resources, other_parameters);
+        self.add_opaque_input(resources, resources.map(|resource| resource.condition.as_ref()));
+        self.add_opaque_input(
+            resources,
+            resources.map(|resource| resource.other_parameters.as_ref()),
+        );
     }
 
     /// Compares an attribute that the code sets on at least one side.
@@ -73,10 +75,8 @@ impl<'p> HostPair<'p> {
         if is_different(values) == Some(false) {
             return;
         }
-        let new = resources.new;
         let cause = self.cause_of(resources, values);
-        let edit = possible_edit(&new.reference(), values.new.or(values.old).map(reason_of));
-        self.push(new, edit, cause, self.locate(DiffSide::New, new.span));
+        self.push_possible(resources.new, values.new.or(values.old).map(reason_of), cause);
     }
 
     /// Adds the edits of one attribute, unless its values are equal for certain.
@@ -101,8 +101,10 @@ impl<'p> HostPair<'p> {
         let doubt = opaque_value.or(newest_condition(resources)).map(reason_of);
         let cause = self.cause_of(resources, values);
         let new = resources.new;
-        if self.comparison.has_typical_hosts() && is_uncertain && is_relationship(name) {
-            // An arrow from an opaque title reaches each resource that it may name, which says nothing about that one.
+        let is_relationship = name.as_str().is_some_and(|name| ORDERING.contains(&name));
+        if self.comparison.has_typical_hosts() && is_uncertain && is_relationship {
+            // With an opaque title, as in `Package[$name] -> File[a]`, each package may get the relationship.
+            // Its values would say nothing about this resource, so the edit has none.
             self.push(new, possible_edit(&new.reference(), doubt), cause, at.clone());
         } else if let Some(edit) = self.edit_of_texts(resources, name, values) {
             self.push(new, edit, cause, at.clone());
@@ -153,10 +155,6 @@ fn is_same_mode(resource: &Resource, attribute: Key, texts: OldAndNew<Option<&st
     let modes = texts
         .map(|text| u32::from_str_radix(text.filter(|text| matches!(text.len(), 3 | 4))?, 8).ok());
     modes.old.is_some() && modes.old == modes.new
-}
-
-fn is_relationship(attribute: Key) -> bool {
-    attribute.as_str().is_some_and(|name| ORDERING.contains(&name))
 }
 
 fn exported(resource: &Resource) -> Option<Value> {

@@ -4,7 +4,6 @@
 //! For example, `lookup("web::${role}")` with an opaque `$role` may read any key that starts with
 //! `web::`. A module that is not installed may read its own keys.
 
-use hashbrown::HashSet;
 use strata_files::DiffSide;
 use strata_puppet::catalog::{BlindSpot, Range};
 use strata_puppet::opaque::not_installed;
@@ -15,11 +14,11 @@ use crate::catalog::reason_of;
 use crate::diff::catalogs::changes::SideLocation;
 
 impl HostPair<'_> {
-    /// Adds the places that may read changed keys or run changed code unseen.
+    /// Adds a doubt if a blind spot may read changed keys or run changed code.
     ///
     /// Returns the keys that may take effect. If any spot applies, that is all of them.
-    pub(super) fn add_blind_spots(&mut self, changed_keys: &HashSet<&str>) -> Vec<String> {
-        let mut keys: Vec<_> = changed_keys.iter().copied().collect();
+    pub(super) fn add_blind_spots(&mut self) -> Vec<String> {
+        let mut keys: Vec<_> = self.changed_keys.iter().copied().collect();
         keys.extend(self.comparison.reordered_keys);
         keys.sort_unstable();
         keys.dedup();
@@ -100,7 +99,7 @@ impl HostPair<'_> {
     }
 }
 
-/// Whether a key for `lookup` with this start may be one of some root keys, or dig into one.
+/// Whether a key for `lookup` with this start may be one of the `roots`, or a path into one, as in `users.${name}`.
 fn may_name_any(start: &str, roots: &[&str]) -> bool {
     let is_quoted = start.contains(['\'', '"']);
     let first_segment = start.split('.').next();

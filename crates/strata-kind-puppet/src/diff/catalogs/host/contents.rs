@@ -22,7 +22,7 @@ use crate::diff::catalogs::order::declarer;
 const CONCAT_PREFIX: &str = "Concat_";
 
 impl HostPair<'_> {
-    /// Compares an attribute by lines, if it has several and is a secret as a whole on neither side.
+    /// Compares an attribute line by line. Returns `None` if it has a single line, or is a secret as a whole.
     pub(super) fn edit_of_texts(
         &self,
         resources: OldAndNew<&Resource>,
@@ -44,12 +44,9 @@ impl HostPair<'_> {
 
     /// Adds an edit for each file of `concat` that changes, or has a fragment that changes.
     pub(super) fn add_assembled_files(&mut self) {
-        let mut changed_references = HashSet::new();
-        for change in &self.changes {
-            if change.edit.key.starts_with(CONCAT_PREFIX) {
-                changed_references.insert(change.edit.key.clone());
-            }
-        }
+        let references = self.changes.iter().map(|change| &change.edit.key);
+        let changed_references: HashSet<_> =
+            references.filter(|key| key.starts_with(CONCAT_PREFIX)).cloned().collect();
         if changed_references.is_empty() {
             return;
         }
@@ -59,10 +56,7 @@ impl HostPair<'_> {
         };
         let OldAndNew { old, new } = self.resources();
         let changed_parts: Vec<_> = old.iter().chain(new).filter(is_changed).collect();
-        for file in new {
-            if !is_written_by_concat(file) {
-                continue;
-            }
+        for file in new.iter().filter(|file| is_written_by_concat(file)) {
             let is_affected = is_changed(&file)
                 || changed_parts.iter().any(|part| belongs(part, file) == Some(true));
             if is_affected
@@ -122,28 +116,20 @@ impl HostPair<'_> {
     }
 
     /// Marks the edit of a class or a defined type as repeated, if a resource in it has the same changed lines.
+    ///
+    /// For example, `Class[Motd]` only passes its parameter `content` on to `File[/etc/motd]`.
     pub(super) fn mark_passed_texts(&mut self) {
-        let passed = self.paths_of_passed_texts();
-        for change in &mut self.changes {
-            if passed.contains(&change.edit.path) {
-                change.edit.role = Role::Repeated;
-            }
-        }
-    }
-
-    fn paths_of_passed_texts(&self) -> HashSet<String> {
         let mut by_resource: HashMap<&str, Vec<&Edit>> = HashMap::new();
         for Change { edit, .. } in &self.changes {
             if edit.is_excerpt {
                 by_resource.entry(&edit.key).or_default().push(edit);
             }
         }
-        let mut passed = HashSet::new();
         if by_resource.len() < 2 {
-            return passed;
+            return;
         }
-        let resources = &self.catalogs.new.catalog.resources;
-
+        let resources = self.resources().new;
+        let mut passed = HashSet::new();
         for resource in resources {
             let Some(container) = declarer(resources, resource) else { continue };
             let Some(inner_edits) = by_resource.get(resource.reference().as_str()) else {
@@ -158,7 +144,12 @@ impl HostPair<'_> {
                 }
             }
         }
-        passed
+        drop(by_resource);
+        for change in &mut self.changes {
+            if passed.contains(&change.edit.path) {
+                change.edit.role = Role::Repeated;
+            }
+        }
     }
 }
 

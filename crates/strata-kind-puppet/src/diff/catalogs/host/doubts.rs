@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use hashbrown::HashSet;
 use strata_diagnostics::Span;
 use strata_files::{DiffSide, OldAndNew};
-use strata_puppet::Catalog;
 use strata_puppet::opaque::comparable;
+use strata_puppet::{Catalog, NodeMatch};
 use strata_site::diff::Change;
 use strata_value::{Key, Value};
 
@@ -17,16 +17,19 @@ use super::HostPair;
 use crate::catalog::reason_of;
 use crate::diff::catalogs::changes::SideLocation;
 use crate::diff::catalogs::reach;
+use crate::diff::site_pairs;
+use crate::{Fleet, Site};
 
 impl HostPair<'_> {
     /// Adds all doubts except for the blind spots.
     pub(super) fn add_doubts(&mut self) {
+        let OldAndNew { old, new } = self.catalogs.map(|host| &host.catalog);
         // A typical host is only an example, and needs no caveats beside its changes.
         if self.comparison.has_typical_hosts() && self.changes.iter().any(is_concrete) {
             self.add_errors_behind_losses();
         } else {
             self.add_changed_gaps();
-            self.add_changed_types();
+            self.add_type_doubts(new.retyped(old));
             self.add_errors_in_branches();
         }
         self.add_tolerated_errors();
@@ -34,11 +37,16 @@ impl HostPair<'_> {
         self.add_unseen_reads();
         self.add_reordered_nodes();
         self.add_changed_variables();
-        self.add_new_types();
+        // A value that needs a type for the first time is usually new itself. The host then has a change already.
+        if self.changes.is_empty() {
+            self.add_type_doubts(new.newly_typed(old));
+        }
         self.add_failure_conditions();
     }
 
-    /// Adds the places that may declare unlisted resources, if they now get other inputs.
+    /// Adds a doubt for each *gap* of a catalog whose inputs differ.
+    ///
+    /// A gap is code that may declare resources which the catalog does not list, such as `include $opaque`.
     fn add_changed_gaps(&mut self) {
         for side in [DiffSide::New, DiffSide::Old] {
             let other_gaps = &self.catalogs[side.other()].catalog.gaps;
@@ -52,30 +60,15 @@ impl HostPair<'_> {
         }
     }
 
-    /// Adds the opaque values that must now have another type.
-    fn add_changed_types(&mut self) {
-        for (value, span) in self.catalogs.new.catalog.retyped(&self.catalogs.old.catalog) {
-            self.add_type_doubt(value, span);
+    /// Adds a doubt for each opaque value that must have a type which the old code did not demand.
+    fn add_type_doubts(&mut self, values: Vec<(&Value, Span)>) {
+        for (value, span) in values {
+            let doubt = format!("it may start failing on this type: {}", reason_of(value));
+            self.push_doubt(doubt, None, self.locate(DiffSide::New, span));
         }
     }
 
-    /// Adds the opaque values that need a type for the first time.
-    fn add_new_types(&mut self) {
-        // Such a value is usually new itself, and then the host has a line already.
-        if !self.changes.is_empty() {
-            return;
-        }
-        for (value, span) in self.catalogs.new.catalog.newly_typed(&self.catalogs.old.catalog) {
-            self.add_type_doubt(value, span);
-        }
-    }
-
-    fn add_type_doubt(&mut self, value: &Value, span: Span) {
-        let doubt = format!("it may start failing on this type: {}", reason_of(value));
-        self.push_doubt(doubt, None, self.locate(DiffSide::New, span));
-    }
-
-    /// Adds a doubt if the same error now has another condition. That is worth a line only if the host has no other.
+    /// Adds a doubt if the same error now has another condition. It does so only if the host has no other change.
     fn add_failure_conditions(&mut self) {
         let old = &self.catalogs.old.catalog.failure_conditions;
         let new = &self.catalogs.new.catalog.failure_conditions;
@@ -98,9 +91,9 @@ impl HostPair<'_> {
         }
     }
 
-    /// Adds the variables of the hierarchy that the main manifest computes in another way.
+    /// Adds a doubt for each variable of the hierarchy that the main manifest computes in another way.
     ///
-    /// A host may then move to another sample.
+    /// A sample fixes a variable such as `$role`, but a real host may now get another role.
     fn add_changed_variables(&mut self) {
         let OldAndNew { old, new } = self.comparison.fleets;
         if !self.comparison.has_plain_samples() || std::ptr::eq(old, new) {
@@ -124,12 +117,34 @@ impl HostPair<'_> {
     }
 
     fn add_unseen_reads(&mut self) {
-        let Some(names) = self.comparison.changed_names else { return };
-        for name in reach::read_unseen(self.catalogs.new, names) {
+        let Some(files) = self.comparison.files else { return };
+        for name in reach::read_unseen(self.catalogs.new, &files.names) {
             let doubt = format!("Ruby or the server may read the changed file `{name}`");
             self.push_doubt(doubt, None, SideLocation::NONE);
         }
     }
+}
+
+/// Whether the patterns that both sides have in their node definitions come in another order.
+pub(crate) fn has_reordered_nodes(fleets: OldAndNew<&Fleet>) -> bool {
+    site_pairs(fleets).any(|sites| {
+        let OldAndNew { old, new } = sites.map(node_patterns);
+        let in_old = BTreeSet::from_iter(&old);
+        let in_new = BTreeSet::from_iter(&new);
+        let old_order = old.iter().filter(|pattern| in_new.contains(pattern));
+        let new_order = new.iter().filter(|pattern| in_old.contains(pattern));
+        !old_order.eq(new_order)
+    })
+}
+
+fn node_patterns(site: &Site) -> Vec<&str> {
+    let mut patterns: Vec<&str> = Vec::new();
+    for node in site.code.environment().nodes() {
+        if let NodeMatch::Regex(pattern) = node {
+            patterns.push(pattern);
+        }
+    }
+    patterns
 }
 
 /// Whether a change says how a resource changes, and is not only about a parameter of a class.

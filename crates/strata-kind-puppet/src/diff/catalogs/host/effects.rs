@@ -1,7 +1,7 @@
 //! Adds the details that a reviewer needs to weigh the changes of a host.
 //!
 //! These are the services that a change refreshes, its [`Effect`] on the host, and the missing fact or
-//! module behind its doubt.
+//! module that makes it uncertain. This is the last step in the comparison of a host.
 
 use hashbrown::{HashMap, HashSet};
 use strata_files::{DiffSide, OldAndNew};
@@ -28,14 +28,16 @@ impl HostPair<'_> {
         self.add_missing_inputs();
     }
 
-    /// Marks the changes of one resource, from `first_change` on, that leave the host as it is.
+    /// Marks as inert the changes of one resource that leave the host as it is. They start at `first_change`.
+    ///
+    /// An example is a new `source` that leads to the same content.
     pub(super) fn mark_moot(
         &mut self,
         first_change: usize,
         resources: OldAndNew<&Resource>,
         is_container: bool,
     ) {
-        // Another type may use the name of its source.
+        // Other types, such as `Package`, may use the URL itself and not only the content behind it.
         let takes_content = is_container || matches!(resources.new.ty, "File" | "Concat_fragment");
         for change in &mut self.changes[first_change..] {
             let is_moved_source = takes_content
@@ -75,11 +77,8 @@ impl HostPair<'_> {
         }
         let mut defined_types = HashSet::new();
         for resources in self.resources() {
-            for resource in resources {
-                if let Some(container) = declarer(resources, resource) {
-                    defined_types.insert(container.ty);
-                }
-            }
+            let containers = resources.iter().filter_map(|resource| declarer(resources, resource));
+            defined_types.extend(containers.map(|container| container.ty));
         }
         defined_types.remove("Class");
         for change in &mut self.changes {

@@ -1,7 +1,10 @@
-//! Compares the errors of a host that has two catalogs.
+//! Compares the errors of a host that has a catalog on both sides.
 //!
-//! An error counts only if one side has it and the other does not. It then [starts or stops](ErrorTrend), and its kind says
-//! how sure that is:
+//! Such a host can still have errors. For example, Strata *tolerates* an error of a typical host and goes on, because
+//! the error may come from the assumed facts.
+//!
+//! An error counts only if one side has it and the other does not. It then [starts or stops](ErrorTrend). The diff
+//! reports it as a failure if it is certain, and otherwise as a *doubt*, which says that the host may fail:
 //!
 //! | the error is | the diff has |
 //! | --- | --- |
@@ -16,17 +19,13 @@ use std::iter::repeat;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_files::{DiffSide, OldAndNew};
 use strata_puppet::Catalog;
-use strata_site::diff::Risk;
 use strata_site::diff::change::host_fails;
-use strata_site::diff::{Change, Kind};
+use strata_site::diff::{Change, Kind, Risk};
 use strata_site::model::state::is_among;
-use strata_site::model::{Assumption, HostId, Location};
+use strata_site::model::{Assumption, Location};
 
 use super::HostPair;
 use crate::catalog::HostCatalog;
-use crate::diff::catalogs::comparison::CatalogComparison;
-
-const CUT_OFF: &str = "an error may have kept the old side from declaring it";
 
 /// Says whether a change introduces an error or removes it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -63,11 +62,13 @@ fn changed_errors<'e>(
     repeat(ErrorTrend::Starts).zip(started).chain(repeat(ErrorTrend::Stops).zip(stopped))
 }
 
+/// Returns the one tolerated error that the diff reports for a host.
 fn first_changed_tolerated_error(
     OldAndNew { old, new }: OldAndNew<&HostCatalog>,
 ) -> Option<(ErrorTrend, &Diagnostic)> {
     let errors = changed_errors(&old.catalog.tolerated_errors, &new.catalog.tolerated_errors);
-    // Other samples may excuse an error about unlisted code, so it must not hide a new error of another kind.
+    // Prefer a new error that is not about unlisted code. An error about such code may be excused later if other
+    // samples had it already, so it must not hide a real one.
     errors.min_by_key(|(trend, error)| {
         *trend == ErrorTrend::Stops || is_of_unlisted_code(error, &new.catalog)
     })
@@ -82,7 +83,8 @@ pub(crate) fn is_of_unlisted_code(error: &Diagnostic, catalog: &Catalog) -> bool
     if !catalog.has_failed_statement {
         return true;
     }
-    // The evaluation goes on with a gap at such a name. A later error there is of another class in the same `include`.
+    // At an unlisted name, the evaluation records an error and a gap, and goes on. A second error at the same place
+    // belongs to another class of the same `include`.
     let span = span_of(error);
     let first_there = catalog.tolerated_errors.iter().find(|other| span_of(other) == span);
     first_there == Some(error) && catalog.gaps.iter().any(|gap| gap.span == span)
@@ -98,61 +100,48 @@ fn changed_possible_errors(
     changed_errors(&old.catalog.possible_errors, &new.catalog.possible_errors)
 }
 
-/// Whether a change drops a resource, but has a doubt.
-fn is_possible_loss(change: &Change) -> bool {
-    change.edit.drops_resource() && change.edit.doubt.is_some()
-}
-
 pub(super) fn is_syntax_error(error: &Diagnostic) -> bool {
     error.code == "puppet-syntax"
 }
 
-/// Whether an error may have been there before, in a module that the old module path hid from a sample.
-fn is_uncovered(
-    comparison: &CatalogComparison<'_>,
-    hosts: OldAndNew<HostId>,
-    catalogs: OldAndNew<&HostCatalog>,
-    error: &Diagnostic,
-) -> bool {
-    if !comparison.has_typical_hosts() {
-        return false;
-    }
-    let location = Location::at(span_of(error).start, &catalogs.new.sources);
-    if location.is_some_and(|location| comparison.changed_code.contains(&&*location.file)) {
-        return false;
-    }
-    let old_files = comparison.fleets.old.tree(hosts.old).files();
-    let (new_part, _) = comparison.fleets.new.place(hosts.new);
-    catalogs.old.catalog.missing_modules.iter().any(|module| {
-        let directory = new_part.site.code.environment().module_directory(module);
-        directory.is_some_and(|directory| old_files.exists(&format!("{directory}/manifests")))
-    })
-}
-
-/// Returns the error of each side, if the sample starts or stops failing whatever its other facts are.
-pub(super) fn certain_errors(
-    comparison: &CatalogComparison<'_>,
-    hosts: OldAndNew<HostId>,
-    catalogs: OldAndNew<&HostCatalog>,
-) -> Option<OldAndNew<Option<Diagnostics>>> {
-    let (trend, error) = first_changed_tolerated_error(catalogs)?;
-    if trend == ErrorTrend::Starts && is_uncovered(comparison, hosts, catalogs, error) {
-        return None;
-    }
-    // Any host fails that has a class with a syntax error.
-    let has_known_classes = !catalogs.new.assumptions.contains(&Assumption::Classes);
-    if trend == ErrorTrend::Starts && is_syntax_error(error) && has_known_classes {
-        return Some(OldAndNew { old: None, new: Some(error.clone().into()) });
-    }
-    // The sample has no assumed facts, so it must confirm the error of the typical host.
-    let samples = comparison.samples?;
-    let errors = OldAndNew::from_fn(|side| samples[side].errors_of_catalog(hosts[side]));
-    let failing_side = trend.side();
-    let is_confirmed = errors[failing_side].is_some() && errors[failing_side.other()].is_none();
-    is_confirmed.then_some(errors)
-}
-
 impl HostPair<'_> {
+    /// Returns the error of each side, if the sample starts or stops failing whatever its other facts are.
+    pub(super) fn certain_errors(&self) -> Option<OldAndNew<Option<Diagnostics>>> {
+        let (trend, error) = first_changed_tolerated_error(self.catalogs)?;
+        if trend == ErrorTrend::Starts && self.may_have_been_hidden(error) {
+            return None;
+        }
+        // Any host fails that has a class with a syntax error.
+        let has_known_classes = !self.catalogs.new.assumptions.contains(&Assumption::Classes);
+        if trend == ErrorTrend::Starts && is_syntax_error(error) && has_known_classes {
+            return Some(OldAndNew { old: None, new: Some(error.clone().into()) });
+        }
+        // The sample has no assumed facts, so it must confirm the error of the typical host.
+        let samples = self.comparison.samples?;
+        let errors = OldAndNew::from_fn(|side| samples[side].errors_of_catalog(self.hosts[side]));
+        let failing_side = trend.side();
+        let is_confirmed = errors[failing_side].is_some() && errors[failing_side.other()].is_none();
+        is_confirmed.then_some(errors)
+    }
+
+    /// Whether an error may have been there before, in a module that the old module path hid from a typical host.
+    fn may_have_been_hidden(&self, error: &Diagnostic) -> bool {
+        if !self.comparison.has_typical_hosts() || self.is_in_changed_code(error) == Some(true) {
+            return false;
+        }
+        let old_files = self.site(DiffSide::Old).tree.files();
+        let new_code = self.site(DiffSide::New).code.environment();
+        let missing_before = self.catalogs.old.catalog.missing_modules.iter();
+        let mut directories = missing_before.filter_map(|module| new_code.module_directory(module));
+        directories.any(|directory| old_files.exists(&format!("{directory}/manifests")))
+    }
+
+    /// Whether an error of the new side is in a changed file. Returns `None` if it has no location.
+    fn is_in_changed_code(&self, error: &Diagnostic) -> Option<bool> {
+        let location = Location::at(span_of(error).start, &self.catalogs.new.sources)?;
+        Some(self.comparison.is_in_changed_code(&location))
+    }
+
     /// Adds the errors for which the agent refuses the new catalog, but not the old one.
     pub(super) fn add_refusals(&mut self) {
         let OldAndNew { old, new } = self.catalogs;
@@ -171,7 +160,7 @@ impl HostPair<'_> {
             || new.assumptions.contains(&Assumption::NoErrors)
             || (self.comparison.has_typical_hosts() && self.comparison.samples.is_none());
         for error in errors {
-            if is_guessed || is_uncovered(self.comparison, self.hosts, self.catalogs, &error) {
+            if is_guessed || self.may_have_been_hidden(&error) {
                 self.add_likely_failure(&error);
             } else {
                 self.changes.push(host_fails(error, &new.sources));
@@ -187,15 +176,16 @@ impl HostPair<'_> {
             ErrorTrend::Starts => Kind::Removed,
             ErrorTrend::Stops => Kind::Added,
         };
-        let changed_code = &self.comparison.changed_code;
+        let comparison = self.comparison;
         self.changes.retain_mut(|change| {
             let is_of_whole_resource = change.edit.path == change.edit.key;
             if change.edit.kind != cut_off_kind || !is_of_whole_resource {
                 return true;
             }
             // A new resource in a changed file may well be the point of the change, so it stays.
-            change.edit.doubt.get_or_insert_with(|| CUT_OFF.to_owned());
-            change.new_locations.iter().any(|location| changed_code.contains(&&*location.file))
+            let doubt = "an error may have kept the old side from declaring it";
+            change.edit.doubt.get_or_insert_with(|| doubt.to_owned());
+            change.new_locations.iter().any(|location| comparison.is_in_changed_code(location))
         });
         match trend {
             ErrorTrend::Starts => {
@@ -208,13 +198,12 @@ impl HostPair<'_> {
         }
     }
 
+    /// Adds the errors of a host that only the new side has.
     pub(super) fn add_errors_of_new_host(&mut self) {
         let catalog = &self.catalogs.new.catalog;
-        // A name in code that was there before is no new typo. The server has that module.
+        // If unchanged code names an unknown module, that is no new typo. The server has the module.
         let only_lacks_module = |error: &Diagnostic| {
-            let location = Location::at(span_of(error).start, &self.catalogs.new.sources);
-            is_of_unlisted_code(error, catalog)
-                && location.is_some_and(|it| !self.comparison.changed_code.contains(&&*it.file))
+            is_of_unlisted_code(error, catalog) && self.is_in_changed_code(error) == Some(false)
         };
         let errors = catalog.tolerated_errors.iter().filter(|error| !only_lacks_module(error));
         if let Some(error) = errors.min_by_key(|error| is_of_unlisted_code(error, catalog)) {
@@ -254,7 +243,8 @@ impl HostPair<'_> {
     ///
     /// Such an error drops the resources of its branch. That must not read as if they were only taken out.
     pub(super) fn add_errors_behind_losses(&mut self) {
-        let may_lose_resource = self.changes.iter().any(is_possible_loss);
+        let mut edits = self.changes.iter().map(|change| &change.edit);
+        let may_lose_resource = edits.any(|edit| edit.drops_resource() && edit.doubt.is_some());
         for (trend, error) in changed_possible_errors(self.catalogs) {
             if trend == ErrorTrend::Starts && (may_lose_resource || is_syntax_error(error)) {
                 self.add_likely_failure(error);
@@ -263,9 +253,9 @@ impl HostPair<'_> {
         }
     }
 
-    /// Adds a doubt for a new error, and marks it as one that may break the host, unless it [is uncovered](is_uncovered).
+    /// Adds a doubt for a new error, and marks it as one that may break the host, unless the error may be old.
     fn add_likely_failure(&mut self, error: &Diagnostic) -> &mut Change {
-        let may_break = !is_uncovered(self.comparison, self.hosts, self.catalogs, error);
+        let may_break = !self.may_have_been_hidden(error);
         let change = self.add_error(ErrorTrend::Starts, error);
         if may_break {
             change.risk = Risk::MayBreak;

@@ -18,7 +18,7 @@ mod doubts;
 mod effects;
 pub(super) mod errors;
 mod outcome;
-pub(super) mod presence;
+mod presence;
 mod resources;
 
 use std::collections::BTreeSet;
@@ -32,12 +32,13 @@ use strata_site::model::{Assumption, HostId, Location, State};
 use strata_value::Key;
 
 use super::causes::{CatalogDetail, CauseFinder, CauseSearch, need_explanation};
-use super::changes::{SideLocation, catalog_change, host_may_change};
+use super::changes::{SideLocation, catalog_change, host_may_change, possible_edit};
 use super::comparison::CatalogComparison;
 use super::reach;
 use crate::catalog::HostCatalog;
 use crate::catalog::exports::ExportsAndCollectors;
 use crate::{Fleet, Site};
+pub(super) use doubts::has_reordered_nodes;
 pub(super) use outcome::{ComparedHost, HostDiff, HostOutcome};
 
 /// The two catalogs of a host, and the changes between them so far.
@@ -45,6 +46,8 @@ pub(super) struct HostPair<'p> {
     comparison: &'p CatalogComparison<'p>,
     hosts: OldAndNew<HostId>,
     catalogs: OldAndNew<&'p HostCatalog>,
+    /// The root keys whose values differ for the host.
+    changed_keys: &'p HashSet<&'p str>,
     causes: CauseFinder<'p>,
     changes: Vec<Change>,
     /// The exported resources that change, as each side has them.
@@ -82,7 +85,8 @@ impl<'p> HostPair<'p> {
         let results = OldAndNew { old: old.as_ref().unwrap_or(&new), new: &new };
         let diff = Self::compare_results(comparison, hosts, results, changed_keys, detail);
 
-        // A side that lacks the host has only a stand-in.
+        // Keep the explained catalogs, because they are slow to compile and may be needed again.
+        // If one side lacks the host, its catalog is only an empty stand-in.
         let are_explained = explains && comparison.listed.only_side(hosts.new).is_none();
         if are_explained && !diff.changes.is_empty() {
             if let Some(Ok(catalog)) = old {
@@ -125,19 +129,25 @@ impl<'p> HostPair<'p> {
         if let Some(typical) = comparison.typical {
             typical.note_catalogs(comparison.fleets.new, hosts.new, catalogs);
         }
-        Self::compare_catalogs(comparison, hosts, catalogs, changed_keys, detail)
+        let read_keys = keys_read_by(catalogs, changed_keys);
+        let only_keys_changed = comparison.only_keys_changed(hosts);
+        let pair = HostPair {
+            comparison,
+            hosts,
+            catalogs,
+            changed_keys,
+            causes: CauseFinder { keys: &read_keys, only_keys_changed, detail },
+            changes: Vec::new(),
+            changed_exports: Vec::new(),
+            served: Vec::new(),
+        };
+        pair.compare_catalogs()
     }
 
     /// Compares a host that has a catalog on both sides.
-    fn compare_catalogs(
-        comparison: &CatalogComparison<'_>,
-        hosts: OldAndNew<HostId>,
-        catalogs: OldAndNew<&HostCatalog>,
-        changed_keys: &HashSet<&str>,
-        detail: CatalogDetail,
-    ) -> HostDiff {
-        let only_side = presence::only_side(comparison, hosts.new, catalogs);
-        if let Some(errors) = errors::certain_errors(comparison, hosts, catalogs) {
+    fn compare_catalogs(mut self) -> HostDiff {
+        let only_side = self.only_side();
+        if let Some(errors) = self.certain_errors() {
             // An error does not count on a side that lacks the host, and never for a retired host.
             let errors_count = match only_side {
                 None => true,
@@ -145,34 +155,18 @@ impl<'p> HostPair<'p> {
                 Some(DiffSide::Old) => false,
             };
             if errors_count {
-                return fails_on_one_side(comparison, hosts, &errors, changed_keys);
+                return fails_on_one_side(self.comparison, self.hosts, &errors, self.changed_keys);
             }
         }
-        if catalogs.into_iter().all(reach::is_empty) && !comparison.has_typical_hosts() {
+        if self.catalogs.into_iter().all(reach::is_empty) && !self.comparison.has_typical_hosts() {
             return HostDiff::without_changes(HostOutcome::NoCatalog);
         }
-
-        let read_keys = keys_read_by(catalogs, changed_keys);
-        let only_keys_changed = comparison.only_keys_changed(hosts);
-        let mut pair = HostPair {
-            comparison,
-            hosts,
-            catalogs,
-            causes: CauseFinder { keys: &read_keys, only_keys_changed, detail },
-            changes: Vec::new(),
-            changed_exports: Vec::new(),
-            served: Vec::new(),
-        };
-        let effective_keys = pair.add_changes(only_side, changed_keys);
-        pair.finish(changed_keys, &effective_keys)
+        let effective_keys = self.add_changes(only_side);
+        self.finish(&effective_keys)
     }
 
     /// Adds all changes and doubts. Returns the changed keys that take effect, or may.
-    fn add_changes(
-        &mut self,
-        only_side: Option<DiffSide>,
-        changed_keys: &HashSet<&str>,
-    ) -> HashSet<String> {
+    fn add_changes(&mut self, only_side: Option<DiffSide>) -> HashSet<String> {
         self.add_resources();
         self.add_roots();
         self.mark_passed_texts();
@@ -188,25 +182,25 @@ impl<'p> HostPair<'p> {
             // Any changed key that the code reads may have a part in the changes.
             effective_keys.extend(self.causes.keys.iter().copied().map(str::to_owned));
         }
-        effective_keys.extend(self.add_blind_spots(changed_keys));
+        effective_keys.extend(self.add_blind_spots());
         self.add_effects();
         effective_keys
     }
 
     /// Records what the catalogs have read, and sums up the host.
-    fn finish(self, changed_keys: &HashSet<&str>, effective_keys: &HashSet<String>) -> HostDiff {
+    fn finish(self, effective_keys: &HashSet<String>) -> HostDiff {
         let Self { comparison, catalogs, causes, changes, changed_exports, served, .. } = self;
         if comparison.code_may_differ {
             comparison.reads().add_files(served, catalogs);
         }
-        let trade = ExportsAndCollectors::of(&catalogs.new.catalog);
+        let exports = ExportsAndCollectors::of(&catalogs.new.catalog);
         let mut compared = ComparedHost {
             has_effective_key: !effective_keys.is_empty(),
             undecided_keys: causes.undecided_keys(),
             changed_exports,
-            risks_duplicates: !trade.imports.is_empty()
-                && trade.risks_more_than(&ExportsAndCollectors::of(&catalogs.old.catalog)),
-            trade: Box::new(trade),
+            risks_duplicates: !exports.imports.is_empty()
+                && exports.risks_more_than(&ExportsAndCollectors::of(&catalogs.old.catalog)),
+            exports: Box::new(exports),
             ..ComparedHost::default()
         };
         let mut missing_modules = catalogs.new.catalog.missing_modules.as_slice();
@@ -224,7 +218,8 @@ impl<'p> HostPair<'p> {
             // For typical hosts, a missing module is suspected only if nothing else reads the key.
             missing_modules = &[];
         }
-        let other_keys = changed_keys.iter().copied().filter(|key| !effective_keys.contains(*key));
+        let other_keys =
+            self.changed_keys.iter().copied().filter(|key| !effective_keys.contains(*key));
         compared.set_idle_keys(other_keys, missing_modules, &comparison.missing);
         HostDiff { outcome: HostOutcome::Compared(compared), changes }
     }
@@ -235,8 +230,7 @@ impl<'p> HostPair<'p> {
     }
 
     fn site(&self, side: DiffSide) -> &'p Site {
-        let (part, _) = self.comparison.fleets[side].place(self.hosts[side]);
-        &part.site
+        self.comparison.fleets[side].site_of(self.hosts[side])
     }
 
     fn locate(&self, side: DiffSide, span: Span) -> SideLocation {
@@ -252,11 +246,15 @@ impl<'p> HostPair<'p> {
         self.changes.push(catalog_change(edit, cause, at));
     }
 
+    /// Adds a change which says that a resource of the new side may change, but not how.
+    fn push_possible(&mut self, resource: &Resource, doubt: Option<String>, cause: Option<&str>) {
+        let edit = possible_edit(&resource.reference(), doubt);
+        self.push(resource, edit, cause, self.locate(DiffSide::New, resource.span));
+    }
+
     /// Adds a doubt about the whole host, and returns its change.
     fn push_doubt(&mut self, doubt: String, cause: Option<&str>, at: SideLocation) -> &mut Change {
-        let position = self.changes.len();
-        self.changes.push(host_may_change(doubt, cause, at));
-        &mut self.changes[position]
+        self.changes.push_mut(host_may_change(doubt, cause, at))
     }
 
     fn note_export(&mut self, resource: &Resource) {
@@ -271,16 +269,11 @@ fn keys_read_by<'k>(
     catalogs: OldAndNew<&HostCatalog>,
     changed_keys: &HashSet<&'k str>,
 ) -> HashSet<&'k str> {
-    let mut read_keys = HashSet::new();
     if changed_keys.is_empty() {
-        return read_keys;
+        return HashSet::new();
     }
-    for key in catalogs.into_iter().flat_map(HostCatalog::root_keys) {
-        if let Some(changed) = changed_keys.get(key) {
-            read_keys.insert(*changed);
-        }
-    }
-    read_keys
+    let read_keys = catalogs.into_iter().flat_map(HostCatalog::root_keys);
+    read_keys.filter_map(|key| changed_keys.get(key).copied()).collect()
 }
 
 /// Whether a change shows a reviewer what happens to the host.
@@ -291,31 +284,23 @@ fn shows_effect(change: &Change) -> bool {
 
 /// Lists the assumptions that the catalogs of a typical host rest on.
 fn assumptions_of(catalogs: OldAndNew<&HostCatalog>) -> BTreeSet<Assumption> {
-    let mut assumptions = BTreeSet::new();
-    for catalog in catalogs {
-        assumptions.extend(catalog.assumptions.iter().cloned());
-    }
+    let mut assumptions = &catalogs.old.assumptions | &catalogs.new.assumptions;
     if catalogs.into_iter().all(reach::is_empty) || catalogs.into_iter().any(hides_role) {
         assumptions.insert(Assumption::Classes);
     }
     assumptions
 }
 
-/// Whether code that Strata has not run may declare any class, and not only those that a known definition leads to.
+/// Whether code that Strata could not follow may declare any class, as `include $role` does with an opaque `$role`.
 fn hides_role(host: &HostCatalog) -> bool {
     let mut spots = host.catalog.blind_spots.iter();
     spots.any(|spot| spot.range == Range::Code && spot.definition.is_none())
 }
 
-/// Names the classes and defined types that may get other parameters than they have run with.
+/// Names the classes and defined types whose parameters an opaque value chooses, so that real hosts may differ.
 fn unsettled_definitions(catalogs: OldAndNew<&HostCatalog>) -> BTreeSet<&'static str> {
-    let mut names = BTreeSet::new();
-    for host in catalogs {
-        for spot in &host.catalog.blind_spots {
-            names.extend(spot.definition.and_then(Key::as_str));
-        }
-    }
-    names
+    let spots = catalogs.into_iter().flat_map(|host| &host.catalog.blind_spots);
+    spots.filter_map(|spot| spot.definition.and_then(Key::as_str)).collect()
 }
 
 /// Reports a host that starts or stops failing. Any changed key may be the cause.

@@ -1,4 +1,7 @@
-//! Holds the result of comparing one host.
+//! Holds the result of comparing the catalogs of one host.
+//!
+//! The diff keeps this summary instead of the catalogs. From the summaries of all hosts, it then decides which keys
+//! have no effect, and which hosts collect changed exports.
 //!
 //! A changed key is *idle* if both catalogs show that it has no effect on the host.
 
@@ -46,7 +49,7 @@ pub(crate) struct ComparedHost {
     /// The exported resources that change, as each side has them.
     pub changed_exports: Vec<Resource>,
     /// The exports and the collectors of the new side.
-    pub trade: Box<ExportsAndCollectors>,
+    pub exports: Box<ExportsAndCollectors>,
     /// See [`ExportsAndCollectors::risks_more_than`].
     pub risks_duplicates: bool,
     /// For a typical host, the changed root keys that change a resource, or may.
@@ -74,6 +77,11 @@ impl HostOutcome {
 }
 
 impl ComparedHost {
+    /// Whether its catalogs rest on assumptions or on unknown parameters, so that real hosts may differ.
+    pub(crate) fn is_only_example(&self) -> bool {
+        !self.assumptions.is_empty() || !self.unsettled_definitions.is_empty()
+    }
+
     /// Marks `keys` as idle, except for each key that one of the host's missing modules may read.
     pub(super) fn set_idle_keys<'k>(
         &mut self,

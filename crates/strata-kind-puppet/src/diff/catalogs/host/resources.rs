@@ -1,5 +1,6 @@
 //! Matches the resources of two catalogs by type and title, and reports the new and the removed ones.
 
+use std::cell::LazyCell;
 use std::collections::VecDeque;
 
 use hashbrown::{HashMap, HashSet};
@@ -14,7 +15,7 @@ use strata_value::Value;
 
 use super::HostPair;
 use crate::catalog::{Unlogged, reason_of};
-use crate::diff::catalogs::changes::{SideLocation, possible_edit};
+use crate::diff::catalogs::changes::SideLocation;
 use crate::diff::catalogs::contents::{FORMS, of_file};
 use crate::diff::catalogs::{order, purge, served};
 
@@ -81,12 +82,11 @@ impl HostPair<'_> {
                 self.mark_moot(first_change, pair, containers.contains(&position));
             }
         }
-        let mut paths = None;
+        let paths = LazyCell::new(|| purge::managed_paths(new));
         for resource in &old[common_start..] {
             let left_over = &unmatched[&ResourceName::of(resource)];
             if left_over.iter().any(|other| std::ptr::eq(*other, resource)) {
-                let paths = paths.get_or_insert_with(|| purge::managed_paths(new));
-                self.add_one_sided(DiffSide::Old, resource, purge::fate(resource, paths));
+                self.add_one_sided(DiffSide::Old, resource, purge::fate(resource, &paths));
             }
         }
     }
@@ -150,9 +150,7 @@ impl HostPair<'_> {
     /// Adds a doubt if a resource moves to a class with other relationships.
     fn add_move(&mut self, resources: OldAndNew<&Resource>) {
         let Some(doubt) = order::doubt(self.resources(), resources) else { return };
-        let new = resources.new;
-        let edit = possible_edit(&new.reference(), Some(doubt));
-        self.push(new, edit, None, self.locate(DiffSide::New, new.span));
+        self.push_possible(resources.new, Some(doubt), None);
     }
 
     /// Adds the changed files that a resource gets through `source`.
@@ -162,8 +160,7 @@ impl HostPair<'_> {
         if self.is_opaque_and_may_be_changed(source) {
             self.comparison.reads().is_partial = true;
             let doubt = format!("its source may be a changed file: {}", reason_of(source));
-            let edit = possible_edit(&new.reference(), Some(doubt));
-            self.push(new, edit, None, self.locate(DiffSide::New, new.span));
+            self.push_possible(new, Some(doubt), None);
             return;
         }
         for file in self.comparison.served.compare(self.hosts, resources).iter() {

@@ -1,11 +1,11 @@
 //! Picks the samples to evaluate in a large site.
 //!
-//! A sample is *near* if the names in its code or data lead to the change. The near ones come first, and among them
-//! one of each node definition. The others are evaluated only if all of them fit in the budget. That is counted in
-//! resources, so the result does not depend on the machine.
+//! A sample is *near* if the names in its code or data lead to the change. Near samples are evaluated first, starting
+//! with one for each node definition, until the *budget* is spent. The other samples are evaluated only if all of them
+//! fit in the budget. It is counted in resources, so that the result does not depend on the machine.
 //!
-//! A change of roles is different. A role is chosen by the main manifest or the data, and otherwise declared by its
-//! name. So the near samples are all that it reaches, and the budget does not apply to them.
+//! A role is chosen by the main manifest or the data, or else declared by its name. So if only the classes of roles
+//! change, the names tell which samples that reaches. Up to [`FEW_SAMPLES`] of those are evaluated without a budget.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicUsize;
@@ -44,7 +44,7 @@ impl WorkDone {
         /// The resources that one lookup counts as, toward [`MAX_RESOURCES`].
         const OF_A_LOOKUP_IN_RUBY: usize = 40;
         let mut resources = catalog.resources.len();
-        if site.interpreted_levels().next().is_some() {
+        if site.has_level_in_ruby() {
             resources += OF_A_LOOKUP_IN_RUBY * catalog.lookups.len();
         }
         self.resources.fetch_add(resources, Relaxed);
@@ -148,10 +148,8 @@ impl TypicalComparison<'_> {
 
     /// Whether a file is the site's own code, and all its changed lines are in roles.
     fn is_change_of_roles(&self, identity: &str) -> bool {
-        let Some(code) = self.changed_code.iter().find(|code| code.identity == identity) else {
-            return false;
-        };
-        code.lines.iter().all(|line| is_role(code.owner_of(line)))
+        let code = self.changed_code.iter().find(|code| code.identity == identity);
+        code.is_some_and(|code| code.owners().all(is_role))
     }
 
     /// Lists the hosts that read changed data, or whose data or first classes may lead to the changed roles.
@@ -159,14 +157,14 @@ impl TypicalComparison<'_> {
         let mut reached: BTreeSet<_> = self.distances().into_keys().collect();
         reached.extend(self.files.readers.iter().flatten());
         for part in 0..self.fleets.new.parts.len() {
-            reached
-                .extend(self.hosts_with_classes_leading_to(part, self.changed_definitions(part)));
+            let roles = self.changed_definitions(part);
+            reached.extend(self.hosts_with_classes_leading_to(part, roles));
         }
         let is_reached = |id: &HostId| reached.contains(id) || !changed_keys.of(*id).is_empty();
         hosts.iter().copied().filter(is_reached).collect()
     }
 
-    /// Lists the hosts whose data or first classes may lead to some names.
+    /// Lists the hosts whose data or [first classes](Self::first_classes) may lead to some names.
     pub(super) fn hosts_with_classes_leading_to(
         &self,
         part: usize,
@@ -196,22 +194,15 @@ impl TypicalComparison<'_> {
     }
 
     fn roles_of(&self, host: HostId) -> BTreeSet<String> {
-        let mut roles = BTreeSet::new();
-        for class in self.first_classes(host) {
-            if let Some(name) = class.as_str()
-                && is_role(name)
-            {
-                roles.insert(name.to_owned());
-            }
-        }
-        roles
+        let classes = self.first_classes(host);
+        let names = classes.iter().filter_map(Value::as_str);
+        names.filter(|name| is_role(name)).map(str::to_owned).collect()
     }
 
     /// Lists the classes that the main manifest or a classifier declares for a host. They may be opaque.
     fn first_classes(&self, host: HostId) -> Vec<Value> {
         let facts = &self.fleets.new.facts[host as usize];
-        let (part, _) = self.fleets.new.place(host);
-        let (mut classes, _) = part.site.first_classes(facts);
+        let (mut classes, _) = self.fleets.new.site_of(host).first_classes(facts);
         classes.extend(facts.classes().iter().map(|class| class.key.to_value()));
         classes
     }

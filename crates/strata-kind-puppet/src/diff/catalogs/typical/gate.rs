@@ -1,5 +1,7 @@
 //! Picks the samples of a large site that a gate compiles: all that the change reaches, whatever that costs.
 //!
+//! A *gate* is a diff that must find every new error, so that it can stop a merge.
+//!
 //! A change *reaches* a sample if the names in its code or its data lead to a changed definition or key. A computed
 //! name counts with its known start. If no name leads to some part of the change, it reaches all samples.
 
@@ -8,12 +10,12 @@ use std::collections::BTreeSet;
 use strata_site::model::HostId;
 
 use super::{FEW_SAMPLES, TypicalComparison};
+use crate::Site;
 use crate::diff::catalogs::changed_keys::ChangedKeys;
-use crate::diff::catalogs::ruby_helpers::has_manifest_extension;
-use crate::diff::remainder;
+use crate::diff::is_manifest;
 
 impl TypicalComparison<'_> {
-    /// Lists those of `hosts` that the change reaches.
+    /// Selects the hosts that the change reaches.
     pub(super) fn reached_for_gate(
         &self,
         hosts: &[HostId],
@@ -45,11 +47,9 @@ impl TypicalComparison<'_> {
         for code in &self.changed_code {
             // A template or a function in Ruby may be called by other Ruby, or by Hiera.
             let may_have_unseen_user =
-                !has_manifest_extension(code.identity) && !code.identity.contains("/files/");
+                !is_manifest(code.identity) && !code.identity.contains("/files/");
             let uses = self.uses(code.part);
-            if may_have_unseen_user
-                && !code.lines.iter().all(|line| uses.has_user(code.owner_of(line)))
-            {
+            if may_have_unseen_user && !code.owners().all(|owner| uses.has_user(owner)) {
                 return false;
             }
         }
@@ -67,8 +67,8 @@ impl TypicalComparison<'_> {
         changed_keys: &ChangedKeys<'k>,
     ) -> BTreeSet<&'k str> {
         let mut keys = BTreeSet::new();
-        for (path, name) in &self.files.data {
-            for key in remainder::changed_keys(self.files, path, name) {
+        for path in self.files.data.keys() {
+            for key in self.files.changed_keys(path) {
                 keys.extend(key.as_str());
             }
         }
@@ -87,8 +87,7 @@ impl TypicalComparison<'_> {
     ) -> Vec<HostId> {
         let mut readers = hosts.to_vec();
         // Only a catalog tells which hosts get a key from a level in Ruby.
-        let mut parts = self.fleets.new.parts.iter();
-        let has_level_in_ruby = parts.any(|part| part.site.interpreted_levels().next().is_some());
+        let has_level_in_ruby = self.fleets.new.sites().any(Site::has_level_in_ruby);
         if !has_level_in_ruby && key != "lookup_options" {
             readers.retain(|host| changed_keys.of(*host).contains(key));
         }

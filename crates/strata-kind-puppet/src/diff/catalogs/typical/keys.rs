@@ -1,12 +1,11 @@
-//! Decides what it means if a changed key changes no typical host.
+//! Keeps a diff from calling a changed key harmless only because it changes no typical host.
 //!
-//! Such a key is *idle*. But a typical host has one role and few levels. So if any code can read the
-//! key, other hosts may well change, and the key gets a doubt instead.
+//! A key without an effect on a host is *idle* there. But a typical host has one role and few levels, so real hosts
+//! may well change. If any code can read the key, the host gets a *doubt* instead, which says that it may change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use strata_site::diff::Change;
 use strata_site::diff::DoubtSource;
 use strata_site::diff::tally::Tally;
 use strata_site::model::HostId;
@@ -17,7 +16,6 @@ use crate::diff::catalogs::changed_keys::ChangedKeys;
 use crate::diff::catalogs::changes::{SideLocation, add_last, host_may_change};
 use crate::diff::catalogs::host::HostOutcome;
 use crate::diff::catalogs::missing::MissingModules;
-use crate::diff::remainder;
 
 /// Some changed keys, each of which should take effect on at least one of the hosts.
 struct ExpectedEffects<'k> {
@@ -46,20 +44,15 @@ impl TypicalComparison<'_> {
                     let Some(reader) = self.possible_reader(missing, part, key) else { continue };
                     let doubt =
                         format!("no typical host changes, but {reader} may use it on others");
+                    let mut change = host_may_change(doubt, Some(key), SideLocation::NONE);
+                    change.doubt_source = DoubtSource::UntypicalHosts;
                     for host in &hosts {
                         if let Some(HostOutcome::Compared(compared)) = outcomes.get_mut(host)
-                            && !(compared.assumptions.is_empty()
-                                && compared.unsettled_definitions.is_empty())
+                            && compared.is_only_example()
                             && keys_by_host[host].contains(key)
                         {
                             Arc::make_mut(&mut compared.idle_keys).remove(key);
-                            let change =
-                                host_may_change(doubt.clone(), Some(key), SideLocation::NONE);
-                            add_last(
-                                tally,
-                                vec![*host],
-                                Change { doubt_source: DoubtSource::UntypicalHosts, ..change },
-                            );
+                            add_last(tally, vec![*host], change.clone());
                         }
                     }
                 }
@@ -76,7 +69,7 @@ impl TypicalComparison<'_> {
         let all_hosts = self.fleets.new.parts[part].ids.to_vec();
         let mut expected = vec![ExpectedEffects { hosts: all_hosts, keys: all_keys }];
         for (path, name) in &self.files.data {
-            let keys = remainder::changed_keys(self.files, path, name);
+            let keys = self.files.changed_keys(path);
             expected.push(ExpectedEffects {
                 hosts: self.readers_of_data(part, name),
                 keys: keys.into_iter().filter_map(Key::as_str).collect(),
@@ -108,7 +101,7 @@ impl TypicalComparison<'_> {
                     continue;
                 }
                 Arc::make_mut(&mut compared.idle_keys).remove(&key);
-                // Any other sample overlaps with the samples of the roles, which show the effect.
+                // A sample without a name overlaps with the samples of the roles, which show the effect.
                 if host.is_named() {
                     add_doubt(tally, *id, &key, "the effect depends on the role, which is unknown");
                 }
@@ -116,7 +109,7 @@ impl TypicalComparison<'_> {
         }
     }
 
-    /// Keeps a key from being idle if a class that leads to it may get other parameters than it has run with.
+    /// Keeps a key from being idle if a class that leads to it gets its parameters from an opaque value.
     pub(super) fn doubt_unsettled_definitions(
         &self,
         outcomes: &mut BTreeMap<HostId, HostOutcome>,
@@ -165,14 +158,8 @@ impl TypicalComparison<'_> {
 
 /// Whether a key changes a resource on one of the hosts, or may.
 fn takes_effect(key: &str, hosts: &[HostId], outcomes: &BTreeMap<HostId, HostOutcome>) -> bool {
-    for host in hosts {
-        if let Some(HostOutcome::Compared(compared)) = outcomes.get(host)
-            && compared.effective_keys.contains(key)
-        {
-            return true;
-        }
-    }
-    false
+    let mut compared = hosts.iter().filter_map(|host| outcomes.get(host)?.compared());
+    compared.any(|compared| compared.effective_keys.contains(key))
 }
 
 fn add_doubt(tally: &mut Tally, host: HostId, key: &str, doubt: &str) {

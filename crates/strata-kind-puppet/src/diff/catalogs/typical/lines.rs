@@ -17,15 +17,16 @@ use strata_site::model::HostId;
 use strata_site::model::marks::has_leaf;
 use strata_value::Value;
 
+use super::MAIN_MANIFEST;
 use super::line_diff::{ChangedByte, changed_bytes};
-use super::{MAIN_MANIFEST, lock};
-use crate::diff::catalogs::coverage::has_directory;
-use crate::diff::catalogs::ruby_helpers::{has_manifest_extension, is_compiled};
+use crate::diff::catalogs::lock;
+use crate::diff::catalogs::ruby_helpers::is_compiled;
 use crate::diff::tree_changes::TreeChanges;
+use crate::diff::{has_directory, is_manifest, site_pairs};
 use crate::{Site, module_directories};
 
 /// A changed manifest, function, template or served file.
-pub(super) struct ChangedCode<'t> {
+pub(crate) struct ChangedCode<'t> {
     /// The path as git has it.
     pub identity: &'t str,
     /// The path as the user knows it.
@@ -37,13 +38,13 @@ pub(super) struct ChangedCode<'t> {
     /// The name by which code refers to it, such as `web/site.erb` or `web::port`.
     name: String,
     pub lines: Vec<ChangedLine>,
-    /// Whether a host that reads it has a change with values.
+    /// Whether some host that reads the file has a concrete change, and not only a doubt.
     pub has_effect: AtomicBool,
     /// The samples that run one of its changed lines.
     pub readers: Mutex<BTreeSet<HostId>>,
 }
 
-pub(super) struct ChangedLine {
+pub(crate) struct ChangedLine {
     pub side: DiffSide,
     pub number: usize,
     /// The number of new lines before its run of changed ones.
@@ -57,10 +58,8 @@ pub(super) struct ChangedLine {
 
 /// Lists the changed files of the site's own code that can only act through a catalog.
 pub(super) fn changed_code<'t>(files: &'t TreeChanges<'_>) -> Vec<ChangedCode<'t>> {
-    let fleets = files.fleets;
     let mut all: Vec<ChangedCode<'_>> = Vec::new();
-    for part in 0..fleets.new.parts.len() {
-        let sites = fleets.map(|fleet| &fleet.parts[part].site);
+    for (part, sites) in site_pairs(files.fleets).enumerate() {
         let roots: Vec<_> = sites.into_iter().flat_map(code_roots).collect();
         for (identity, file) in &files.pending {
             let Some(CodeFile { path, name }) = roots.iter().find_map(|root| root.find(identity))
@@ -156,7 +155,7 @@ impl CodeRoot {
 impl ChangedCode<'_> {
     /// Adds the changed lines that a host could reach.
     fn add_lines(&mut self, sites: OldAndNew<&Site>, texts: &OldAndNew<String>) {
-        let is_manifest = !self.is_content() && has_manifest_extension(&self.path);
+        let is_manifest = !self.is_content() && is_manifest(&self.path);
         let is_template = has_directory(&self.path, "templates");
         let mut passages = OldAndNew::default();
         if is_manifest {
@@ -200,10 +199,12 @@ impl ChangedCode<'_> {
 
     /// Names the definition around a line, or else the file.
     pub(super) fn owner_of<'s>(&'s self, line: &'s ChangedLine) -> &'s str {
-        match &line.passage {
-            Some(passage) => &passage.owner,
-            None => &self.name,
-        }
+        line.passage.as_ref().map_or(&self.name, |passage| &passage.owner)
+    }
+
+    /// Lists the [owner](Self::owner_of) of each changed line.
+    pub(super) fn owners(&self) -> impl Iterator<Item = &str> {
+        self.lines.iter().map(|line| self.owner_of(line))
     }
 
     pub(super) fn unreached(&self) -> impl Iterator<Item = &ChangedLine> {
@@ -272,10 +273,7 @@ fn passage_at<'p>(site: &Site, passages: &'p [Passage], offset: usize) -> Option
 }
 
 fn start_of_line(text: &str, offset: usize) -> usize {
-    match memchr::memrchr(b'\n', &text.as_bytes()[..offset]) {
-        Some(newline) => newline + 1,
-        None => 0,
-    }
+    memchr::memrchr(b'\n', &text.as_bytes()[..offset]).map_or(0, |newline| newline + 1)
 }
 
 fn line_at(text: &str, offset: usize) -> &str {
@@ -295,13 +293,9 @@ fn output_at(text: &str, offset: usize) -> &str {
 /// Whether a string in any attribute contains `text`.
 fn has_text(catalog: &Catalog, text: &str) -> bool {
     let contains_text = |leaf: &Value| leaf.as_str().is_some_and(|string| string.contains(text));
-    for resource in &catalog.resources {
-        for entry in &resource.parameters {
-            let (plain, _) = entry.value.unmark_deep();
-            if has_leaf(&plain, &contains_text) {
-                return true;
-            }
-        }
-    }
-    false
+    let mut attributes = catalog.resources.iter().flat_map(|resource| &resource.parameters);
+    attributes.any(|entry| {
+        let (plain, _) = entry.value.unmark_deep();
+        has_leaf(&plain, &contains_text)
+    })
 }

@@ -9,6 +9,7 @@
 //! 3. `trials` tries further hosts for the other lines, and `unreached` lists the lines that are left.
 //!    `name_branches` adds trials with other names.
 //! 4. `keys` keeps a key from counting as one without effect only because the hosts are typical.
+//! 5. `old_errors` keeps an error from counting as new if other samples had it before.
 //!
 //! A `part` is the position of a tree in the fleets.
 
@@ -19,37 +20,37 @@ mod line_diff;
 mod lines;
 mod name_branches;
 mod nearness;
+mod old_errors;
 mod trials;
 mod unreached;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Mutex, OnceLock};
 
-use hashbrown::HashSet;
 use strata_files::OldAndNew;
 use strata_puppet::Catalog;
-use strata_site::diff::Risk;
 use strata_site::diff::ledger::HostEvidence;
 use strata_site::diff::tally::Tally;
-use strata_site::diff::{Change, Differences, Gap, Ledger};
-use strata_site::model::{HostId, host_name};
+use strata_site::diff::{Differences, Gap, Ledger};
+use strata_site::model::HostId;
 
 use super::changed_keys::ChangedKeys;
 use super::changes::{SideLocation, add_last, host_may_change};
 use super::comparison::{CatalogComparison, HostToCompare};
-use super::footprint::{CodePath, Footprint};
+use super::footprint::Footprint;
 use super::host::HostOutcome;
-use super::host::errors::{ErrorTrend, is_of_unlisted_code};
+use super::lock;
 use crate::catalog::HostCatalog;
 use crate::code::Uses;
 use crate::diff::tree_changes::TreeChanges;
 use crate::{Fleet, Site};
 pub(super) use choice::FEW_SAMPLES;
 use choice::WorkDone;
-use lines::ChangedCode;
+pub(super) use lines::ChangedCode;
 use name_branches::NameBranches;
+use old_errors::OldErrors;
 
 /// The name of the main manifest among the names of definitions.
 const MAIN_MANIFEST: &str = "";
@@ -66,12 +67,7 @@ pub(super) struct TypicalComparison<'t> {
     first_hosts: Mutex<BTreeMap<String, HostId>>,
     /// All that has changed besides `changed_code`. Found on first use.
     footprint: OnceLock<Option<Footprint>>,
-    /// The errors of the old side, each as the doubt that it would be if it were new, and whether a named host has it.
-    old_errors: Mutex<BTreeMap<String, bool>>,
-    /// Those among them that only name a module which is not installed.
-    errors_of_modules: Mutex<HashSet<String>>,
-    /// The classes of the named hosts that compile on the new side.
-    working_classes: Mutex<HashSet<String>>,
+    old_errors: Mutex<OldErrors>,
     /// Whether a sample is left out although it probably reaches the change.
     has_skipped: AtomicBool,
     work: WorkDone,
@@ -91,8 +87,6 @@ impl<'t> TypicalComparison<'t> {
             name_branches: NameBranches::find(fleets.new, &changed_code, found),
             changed_code,
             old_errors: Mutex::default(),
-            errors_of_modules: Mutex::default(),
-            working_classes: Mutex::default(),
             has_skipped: AtomicBool::default(),
             uses: fleets.new.parts.iter().map(|_| OnceLock::new()).collect(),
             first_hosts: Mutex::default(),
@@ -123,7 +117,7 @@ impl<'t> TypicalComparison<'t> {
         tally: &mut Tally,
         ledger: &mut Ledger<'_>,
     ) -> BTreeMap<HostId, HostOutcome> {
-        // A host whose entry in the list changes is part of the change, so no budget applies to it.
+        // A host whose entry in `strata-hosts.yaml` changes is part of the change, so no budget applies to it.
         let (relisted, others): (Vec<HostToCompare>, Vec<_>) =
             hosts.iter().partition(|host| comparison.listed.differs(host.id));
         let ids: Vec<_> = others.iter().map(|host| host.id).collect();
@@ -156,67 +150,19 @@ impl<'t> TypicalComparison<'t> {
 
     /// Whether a new catalog has read none of the changed keys and files.
     ///
-    /// `fleets` have the host. The hosts of trials have their own.
+    /// `fleets` are the fleets that have the host. For the host of a trial, they differ from [`Self::fleets`].
     pub(super) fn reads_no_change(
         &self,
         fleets: OldAndNew<&Fleet>,
         host: HostId,
         new: &HostCatalog,
     ) -> bool {
-        let find = || footprint_of(self.files, &self.changed_code);
+        let find = || Footprint::of(self.files, &self.changed_code);
         let Some(footprint) = self.footprint.get_or_init(find) else { return false };
         // A catalog with a failed lookup does not list all that it has read.
         let may_read_code = new.has_failed_lookup && !self.changed_code.is_empty()
             || self.changed_code.iter().any(|code| code.is_read_by(&new.catalog));
         !may_read_code && !footprint.may_be_read_by(fleets, host, new)
-    }
-
-    /// Keeps an error from counting as a break if other samples already had it.
-    ///
-    /// For example, a new node of a role inherits the errors that come from the assumptions about that role.
-    /// A made-up host lacks the data of a real one, so its errors excuse no named host.
-    fn excuse_old_errors(&self, found: &mut Differences) {
-        let mut new_hosts = HashSet::new();
-        for group in found.resources.iter().flatten() {
-            if group.changes.iter().any(|change| change.edit.is_of_presence()) {
-                new_hosts.extend(group.hosts.iter().copied());
-            }
-        }
-        for group in found.resources.iter_mut().flatten() {
-            if group.hosts.iter().all(|host| new_hosts.contains(host)) {
-                let known = lock(&self.errors_of_modules);
-                group
-                    .changes
-                    .retain(|it| it.edit.doubt.as_ref().is_none_or(|it| !known.contains(it)));
-            }
-            let is_named = group
-                .hosts
-                .iter()
-                .any(|host| self.fleets.new.typical_hosts[*host as usize].is_named());
-            let only_lacks_data = group.hosts.iter().all(|host| self.is_of_working_role(*host));
-            for change in &mut group.changes {
-                if only_lacks_data {
-                    change.risk = Risk::None;
-                } else if self.is_excused(change, is_named) {
-                    change.risk = change.risk.min(Risk::MayFail);
-                }
-            }
-        }
-        if let Some(groups) = &mut found.resources {
-            groups.retain(|group| !group.changes.is_empty());
-        }
-    }
-
-    /// Whether a sample is made up for a role class, which works for a named host with that host's own data.
-    fn is_of_working_role(&self, host: HostId) -> bool {
-        lock(&self.working_classes).contains(host_name(&self.fleets.new.facts[host as usize]))
-    }
-
-    fn is_excused(&self, change: &Change, is_of_named_host: bool) -> bool {
-        let Some(doubt) = &change.edit.doubt else { return false };
-        let had_named_host = lock(&self.old_errors).get(doubt).copied();
-        !change.is_regression
-            && had_named_host.is_some_and(|had_named_host| had_named_host || !is_of_named_host)
     }
 
     /// Records the lines, the errors and the work of a host's catalogs.
@@ -235,21 +181,8 @@ impl<'t> TypicalComparison<'t> {
         }
         let is_trial = !std::ptr::eq(fleet, self.fleets.new);
         let is_named = !is_trial && fleet.typical_hosts[host as usize].is_named();
-        for error in &catalogs.old.tolerated_errors {
-            // The server has such a module for all hosts, or for none.
-            let is_of_any_host = is_of_unlisted_code(error, catalogs.old);
-            *lock(&self.old_errors).entry(ErrorTrend::Starts.doubt(error)).or_default() |=
-                is_named || is_of_any_host;
-            if is_of_any_host {
-                lock(&self.errors_of_modules).insert(ErrorTrend::Starts.doubt(error));
-            }
-        }
-        if is_named && !catalogs.new.has_failed_statement {
-            let classes = catalogs.new.classes.iter().map(|class| class.name.clone());
-            lock(&self.working_classes).extend(classes);
-        }
-        let (part, _) = fleet.place(host);
-        self.work.add(&part.site, catalogs.new);
+        lock(&self.old_errors).note(catalogs, is_named);
+        self.work.add(fleet.site_of(host), catalogs.new);
 
         if is_trial {
             return;
@@ -257,8 +190,9 @@ impl<'t> TypicalComparison<'t> {
         for code in &self.changed_code {
             code.note_reader(host, catalogs);
         }
-        self.name_branches.note_catalog(host, fleet.typical_hosts[host as usize].part, compiled);
-        if fleet.typical_hosts[host as usize].has_free_system() {
+        let typical_host = &fleet.typical_hosts[host as usize];
+        self.name_branches.note_catalog(host, typical_host.part, compiled);
+        if typical_host.has_free_system() {
             self.note_definitions(host, catalogs.new);
         }
     }
@@ -286,7 +220,7 @@ impl<'t> TypicalComparison<'t> {
         lock(&self.first_hosts).get(definition).copied()
     }
 
-    /// Records that a host has a change with values. That counts for each changed file that it reads.
+    /// Records that a host has a concrete change. That counts as an effect of each changed file that it reads.
     pub(super) fn note_effect(&self, catalogs: OldAndNew<&HostCatalog>) {
         for code in &self.changed_code {
             if code.is_read_by(&catalogs.old.catalog) || code.is_read_by(&catalogs.new.catalog) {
@@ -311,28 +245,11 @@ impl<'t> TypicalComparison<'t> {
         hosts
     }
 
-    /// Lists the changed files of code whose readers have no change with values.
+    /// Lists the changed files of code whose readers have no concrete change.
     pub(super) fn idle_code(&self) -> Vec<&'t str> {
-        let mut idle = Vec::new();
-        for code in &self.changed_code {
-            if !code.has_effect.load(Relaxed) {
-                idle.push(code.identity);
-            }
-        }
-        idle
+        let idle = self.changed_code.iter().filter(|code| !code.has_effect.load(Relaxed));
+        idle.map(|code| code.identity).collect()
     }
-}
-
-fn footprint_of(files: &TreeChanges<'_>, changed_code: &[ChangedCode<'_>]) -> Option<Footprint> {
-    let mut paths = Vec::new();
-    for code in changed_code {
-        paths.push(CodePath { identity: code.identity, path: &code.path });
-    }
-    Footprint::of(files, &paths)
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Names the owner of some code in a message.

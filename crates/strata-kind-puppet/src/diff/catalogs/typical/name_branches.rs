@@ -25,11 +25,12 @@ use strata_site::diff::{Differences, Group};
 use strata_site::model::{HostId, Location};
 use strata_value::Value;
 
+use super::TypicalComparison;
 use super::lines::ChangedCode;
-use super::{TypicalComparison, lock};
 use crate::catalog::HostCatalog;
 use crate::code::CodeFile;
 use crate::diff::catalogs::changes::{SideLocation, host_may_change};
+use crate::diff::catalogs::lock;
 use crate::samples::TypicalHost;
 use crate::{Fleet, Site};
 
@@ -49,10 +50,12 @@ pub(super) struct NameBranches {
 #[derive(Default)]
 struct Visitors {
     all: BTreeSet<HostId>,
-    /// Those of them that have also read a changed key near it.
+    /// The samples that have also read a changed key near that manifest.
     with_key: BTreeSet<HostId>,
 }
 
+/// A manifest near the change that tests the name of the host.
+#[derive(Default)]
 struct NearManifest {
     part: usize,
     /// The path as a catalog lists it. It is `None` for the main manifest, which every host runs.
@@ -81,7 +84,7 @@ struct Branch {
 struct ChangedKey {
     /// A manifest with one of these words is near the key.
     words: BTreeSet<String>,
-    /// So is a manifest with one of these calls, which may compute the key.
+    /// The calls of `lookup` that may compute the key. A manifest with one of them is near the key too.
     computing_calls: Vec<Span>,
     hosts: BTreeSet<HostId>,
 }
@@ -107,8 +110,7 @@ impl NameBranches {
         found: &Differences,
     ) -> Self {
         let mut manifests = Vec::new();
-        for (part, tree) in fleet.parts.iter().enumerate() {
-            let site = &tree.site;
+        for (part, site) in fleet.sites().enumerate() {
             let keys = changed_keys(fleet, site, found);
             if keys.is_empty() && changed_code.is_empty() {
                 continue;
@@ -120,28 +122,20 @@ impl NameBranches {
                     continue;
                 }
                 let Some(text) = text_with_name(file) else { continue };
-                let mut hosts = BTreeSet::new();
-                let mut near_keys = BTreeSet::new();
+                let mut near = NearManifest { part, changed, ..NearManifest::default() };
                 for (name, key) in &keys {
                     if key.computing_calls.iter().any(|call| is_in(*call, file))
                         || key.words.iter().any(|word| has_word(text, word))
                     {
-                        hosts.extend(&key.hosts);
-                        near_keys.insert((*name).to_owned());
+                        near.hosts.extend(&key.hosts);
+                        near.keys.insert((*name).to_owned());
                     }
                 }
-                if !hosts.is_empty() || changed.is_some() {
-                    let tests = site.code.environment().name_tests(&place.path, place.module());
-                    let path =
+                if !near.hosts.is_empty() || changed.is_some() {
+                    near.tests = site.code.environment().name_tests(&place.path, place.module());
+                    near.path =
                         if place.is_main_manifest() { None } else { Some(clean(&place.path)) };
-                    manifests.push(NearManifest {
-                        part,
-                        path,
-                        tests,
-                        keys: near_keys,
-                        hosts,
-                        changed,
-                    });
+                    manifests.push(near);
                 }
             }
         }
@@ -154,22 +148,15 @@ impl NameBranches {
         let catalog = &compiled.catalog;
         for (position, manifest) in self.manifests.iter().enumerate() {
             let is_near = manifest.changed.is_some() || manifest.hosts.contains(&host);
-            let is_read = manifest
-                .path
-                .as_deref()
-                .is_none_or(|path| catalog.files.binary_search(&path).is_ok());
+            let is_listed = |path: &str| catalog.files.binary_search(&path).is_ok();
+            let is_read = manifest.path.as_deref().is_none_or(is_listed);
             if manifest.part != part || !is_near || !is_read {
                 continue;
             }
             let has_key = compiled.root_keys().any(|key| manifest.keys.contains(key));
-            for NameTest { operand, has_domain, span, .. } in &manifest.tests {
+            for &NameTest { ref operand, has_domain, span, .. } in &manifest.tests {
                 for pattern in patterns_of(operand, catalog) {
-                    let branch = Branch {
-                        manifest: position,
-                        span: *span,
-                        pattern,
-                        has_domain: *has_domain,
-                    };
+                    let branch = Branch { manifest: position, span, pattern, has_domain };
                     let mut branches = lock(&self.branches);
                     let visitors = branches.entry(branch).or_default();
                     visitors.all.insert(host);
@@ -255,7 +242,9 @@ fn add_doubt(found: &mut Differences, host: HostId, location: Option<Location>) 
     }
 }
 
-/// Lists the keys that change for some sample with a made-up name. Any other key is in the data of single hosts.
+/// Lists the keys that change for some sample with a made-up name, with the signs of a manifest near each.
+///
+/// Any other changed key is in the data of single hosts, whose names are known.
 fn changed_keys<'d>(
     fleet: &Fleet,
     site: &Site,
@@ -312,7 +301,7 @@ fn text_with_name(file: &CodeFile) -> Option<&str> {
     WORDS_OF_NAMES.iter().any(|word| text.contains(word)).then_some(text)
 }
 
-/// Whether a text has a name that does not go on, as `web` does in `website` and `web::tls`.
+/// Whether a text has `word` as a whole name. Neither `website` nor `web::tls` has the word `web`.
 fn has_word(text: &str, word: &str) -> bool {
     let is_in_name = |character: char| character.is_ascii_alphanumeric() || character == '_';
     for start in memchr::memmem::find_iter(text.as_bytes(), word) {
@@ -327,7 +316,9 @@ fn has_word(text: &str, word: &str) -> bool {
     false
 }
 
-/// Lists the patterns that an operand stands for in a catalog.
+/// Lists the patterns that a test compares the name with.
+///
+/// If it compares the name with a parameter of a class, the value of that parameter in the catalog is the pattern.
 fn patterns_of(operand: &NameOperand, catalog: &Catalog) -> Vec<String> {
     let (class, name) = match operand {
         NameOperand::Pattern(pattern) => return vec![pattern.clone()],

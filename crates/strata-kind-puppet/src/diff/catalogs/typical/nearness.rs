@@ -12,8 +12,9 @@ use strata_site::model::HostId;
 use strata_site::model::marks::has_leaf;
 use strata_value::{Key, Value};
 
-use super::{MAIN_MANIFEST, TypicalComparison};
-use crate::diff::remainder;
+use super::{ChangedCode, MAIN_MANIFEST, TypicalComparison};
+use crate::data_file::DataFile;
+use crate::fleet::Part;
 
 impl TypicalComparison<'_> {
     /// Returns the near hosts, each with the number of steps from its classes to the change.
@@ -32,18 +33,13 @@ impl TypicalComparison<'_> {
 
     /// Names the definitions that have changed lines.
     pub(super) fn changed_definitions(&self, part: usize) -> BTreeSet<&str> {
-        let mut names = BTreeSet::new();
-        for code in &self.changed_code {
-            if code.part == part {
-                names.extend(code.lines.iter().map(|line| code.owner_of(line)));
-            }
-        }
-        names
+        let in_part = self.changed_code.iter().filter(|code| code.part == part);
+        in_part.flat_map(ChangedCode::owners).collect()
     }
 
-    /// Lists the readers of a changed data file. If the code of some leads to its changed keys, it lists only those.
+    /// Lists the readers of a changed data file. If some of them have code that uses the changed keys, only they count.
     fn hosts_near_data(&self, part: usize, path: &str, name: &str) -> Vec<HostId> {
-        let keys = remainder::changed_keys(self.files, path, name);
+        let keys = self.files.changed_keys(path);
         let users = self.hosts_leading_to(part, keys.into_iter().filter_map(Key::as_str).collect());
         let uses_keys = |host: &HostId| users.contains_key(host);
         let mut readers = self.readers_of_data(part, name);
@@ -59,20 +55,8 @@ impl TypicalComparison<'_> {
 
     /// Lists the hosts that read a data file for certain, on either side. A host may be listed twice.
     pub(super) fn readers_of_data(&self, part: usize, name: &str) -> Vec<HostId> {
-        let mut hosts = Vec::new();
-        for fleet in self.fleets {
-            let tree = &fleet.parts[part];
-            let hierarchy = &tree.site.hierarchy;
-            for source in hierarchy.sources.iter() {
-                if source.slot.is_certain
-                    && let Some(file) = source.file
-                    && hierarchy.files[file].text.name() == name
-                {
-                    hosts.extend(tree.in_fleet(&source.hosts));
-                }
-            }
-        }
-        hosts
+        let has_name = |file: &DataFile| file.text.name() == name;
+        self.fleets.iter().flat_map(|fleet| certain_readers(&fleet.parts[part], has_name)).collect()
     }
 
     /// Returns the hosts whose node definitions, classes or data lead to some names, each with its distance.
@@ -109,24 +93,24 @@ impl TypicalComparison<'_> {
         part: usize,
         classes: &HashMap<&str, usize>,
     ) -> Vec<HostId> {
-        let tree = &self.fleets.new.parts[part];
-        let hierarchy = &tree.site.hierarchy;
         let names_class = |value: &Value| {
             let Some(name) = value.as_str() else { return false };
-            classes.contains_key(name) && tree.site.code.class(name).is_some()
+            classes.contains_key(name) && self.site(part).code.class(name).is_some()
         };
-        let mut hosts = Vec::new();
-        for source in hierarchy.sources.iter() {
-            if source.slot.is_certain
-                && let Some(file) = source.file
-                && hierarchy.files[file]
-                    .map
-                    .iter()
-                    .any(|entry| has_leaf(&entry.value, &names_class))
-            {
-                hosts.extend(tree.in_fleet(&source.hosts));
-            }
-        }
-        hosts
+        let has_class =
+            |file: &DataFile| file.map.iter().any(|entry| has_leaf(&entry.value, &names_class));
+        certain_readers(&self.fleets.new.parts[part], has_class)
     }
+}
+
+/// Lists the hosts of a tree that read one of the wanted data files for certain.
+fn certain_readers(part: &Part, is_wanted: impl Fn(&DataFile) -> bool) -> Vec<HostId> {
+    let hierarchy = &part.site.hierarchy;
+    let mut hosts = Vec::new();
+    for source in hierarchy.sources.iter() {
+        if source.slot.is_certain && source.file.is_some_and(|id| is_wanted(&hierarchy.files[id])) {
+            hosts.extend(part.in_fleet(&source.hosts));
+        }
+    }
+    hosts
 }

@@ -10,9 +10,7 @@
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_site::diff::{
-    Change, Differences, Group, Kind, Remainder, RemainderKind, Role, WHOLE_HOST,
-};
+use strata_site::diff::{Change, Differences, Group, RemainderKind, Role, WHOLE_HOST};
 use strata_site::host_label;
 use strata_site::model::parallel;
 
@@ -21,9 +19,11 @@ use super::lines::{ChangedCode, ChangedLine};
 use super::name_branches::RenamedSample;
 use crate::Fleet;
 use crate::diff::catalogs::causes::CauseSearch;
+use crate::diff::catalogs::changes::{is_failure, of_resources};
 use crate::diff::catalogs::comparison::{CatalogComparison, HostToCompare};
 use crate::diff::catalogs::host::HostPair;
-use crate::diff::catalogs::{changes, templates};
+use crate::diff::catalogs::{lock, templates};
+use crate::diff::remainder;
 use crate::samples::{System, TypicalHost};
 
 /// The most trials. A line that none of them reaches is reported as not reached.
@@ -44,19 +44,15 @@ struct Trial {
     is_renamed: bool,
 }
 
-impl Trial {
-    fn is_same(&self, other: &Self) -> bool {
-        self.title == other.title && self.subject == other.subject
-    }
-}
-
 impl TypicalComparison<'_> {
     /// Plans the trials for all files, runs them, and adds their changes as remainders.
     pub(super) fn add_trials(&self, found: &mut Differences) {
         let mut trials: Vec<Trial> = Vec::new();
         for file in 0..self.changed_code.len() {
             for trial in self.plan_trials(file) {
-                match trials.iter_mut().find(|planned| planned.is_same(&trial)) {
+                let is_same =
+                    |other: &Trial| other.title == trial.title && other.subject == trial.subject;
+                match trials.iter_mut().find(|planned| is_same(planned)) {
                     Some(planned) => planned.files.extend(trial.files),
                     None => trials.push(trial),
                 }
@@ -69,7 +65,7 @@ impl TypicalComparison<'_> {
             let subject = host_label(self.fleets.new.names()[sample as usize]).to_owned();
             renamed.push(Trial { host, title, subject, files: Vec::new(), is_renamed: true });
         }
-        // They come first, because they may reach the lines of the others.
+        // The renamed samples come first, because they may reach the lines for which the other trials are planned.
         trials.splice(..0, renamed);
         if !trials.is_empty() && self.has_budget_left() {
             self.run_trials(trials, found);
@@ -78,7 +74,10 @@ impl TypicalComparison<'_> {
 
     fn run_trials(&self, trials: Vec<Trial>, found: &mut Differences) {
         let hosts: Arc<[_]> = trials.iter().map(|trial| trial.host.clone()).collect();
-        let fleets = self.fleets.map(|fleet| fleet_of_trials(fleet, &hosts));
+        // Each fleet owns the fleet of its trials, which has the same trees.
+        let fleets = self
+            .fleets
+            .map(|fleet| &**fleet.trials.get_or_init(|| Box::new(fleet.of_typical_hosts(&hosts))));
         let comparison = CatalogComparison::new(fleets, Some(self.files), Some(self));
         for (id, trial) in (0..).zip(trials) {
             let unreached_before = self.count_unreached(&trial);
@@ -92,7 +91,7 @@ impl TypicalComparison<'_> {
                 HostPair::compare(&comparison, host.ids, &HashSet::new(), search).changes
             };
             let mut changes = parallel::map_deep(&hosts, compare).concat();
-            if trial.is_renamed && changes.iter().any(is_error) {
+            if trial.is_renamed && changes.iter().any(is_failure) {
                 // The other changes mostly follow from the error.
                 self.add_errors(&trial, changes, found);
                 continue;
@@ -100,17 +99,13 @@ impl TypicalComparison<'_> {
             if !trial.is_renamed && self.count_unreached(&trial) == unreached_before {
                 continue;
             }
-            keep_news(&mut changes, found);
+            drop_known_changes(&mut changes, found);
             let mut groups = [Group { hosts: vec![id], changes }];
             templates::add_templates(fleets.new, &hosts, &mut groups);
             let [Group { changes, .. }] = groups;
             if !changes.is_empty() {
-                found.remainders.push(Remainder {
-                    kind: RemainderKind::Trial(trial.title),
-                    subject: trial.subject,
-                    readers: Vec::new(),
-                    changes,
-                });
+                let kind = RemainderKind::Trial(trial.title);
+                found.remainders.push(remainder::new(kind, trial.subject, changes));
             }
         }
         found.secret_inputs.extend(&comparison.secret_inputs.take());
@@ -119,22 +114,17 @@ impl TypicalComparison<'_> {
     /// Adds the errors among the changes of a renamed sample, unless they are excused or shown already.
     fn add_errors(&self, trial: &Trial, changes: Vec<Change>, found: &mut Differences) {
         let mut errors = Vec::new();
-        for change in changes.into_iter().filter(is_error) {
+        for change in changes.into_iter().filter(is_failure) {
             let doubt = &change.edit.doubt;
-            let of_remainders = found.remainders.iter().flat_map(|remainder| &remainder.changes);
-            let mut shown = changes::of_resources(found).chain(of_remainders);
-            let is_shown = doubt.is_some() && shown.any(|other| other.edit.doubt == *doubt);
-            if !self.is_excused(&change, false) && !is_shown {
+            let is_shown =
+                doubt.is_some() && shown_changes(found).any(|other| other.edit.doubt == *doubt);
+            if !is_shown && !lock(&self.old_errors).is_excused(&change, false) {
                 errors.push(change);
             }
         }
         if !errors.is_empty() {
-            found.remainders.push(Remainder {
-                kind: RemainderKind::Error,
-                subject: format!("{} {}", trial.subject, trial.title),
-                readers: Vec::new(),
-                changes: errors,
-            });
+            let subject = format!("{} {}", trial.subject, trial.title);
+            found.remainders.push(remainder::new(RemainderKind::Error, subject, errors));
         }
     }
 
@@ -200,19 +190,14 @@ impl TypicalComparison<'_> {
             text += " Debian RedHat";
         }
         // The condition comes first, so that its systems are tried first.
-
         let condition = line.condition(site);
         System::named_in(&format!("{} {text}", condition.unwrap_or_default()))
     }
 }
 
-fn is_error(change: &Change) -> bool {
-    change.may_break() || change.edit.kind == Kind::Fails
-}
-
-/// Returns a fleet with the trees of `fleet` and the hosts of the trials.
-fn fleet_of_trials<'f>(fleet: &'f Fleet, hosts: &Arc<[TypicalHost]>) -> &'f Fleet {
-    fleet.trials.get_or_init(|| Box::new(fleet.of_typical_hosts(hosts)))
+/// Lists the changes of resources and of remainders that the diff has so far.
+fn shown_changes(found: &Differences) -> impl Iterator<Item = &Change> {
+    of_resources(found).chain(found.remainders.iter().flat_map(|remainder| &remainder.changes))
 }
 
 /// Picks the host of a tree on which a class is tried on its own. A host with a free system is best.
@@ -240,10 +225,9 @@ fn on_other_systems<'s>(
 }
 
 /// Drops the changes of a trial that the diff shows already, and its doubts about the whole host that break nothing.
-fn keep_news(trial_changes: &mut Vec<Change>, found: &Differences) {
-    let of_remainders = found.remainders.iter().flat_map(|remainder| &remainder.changes);
+fn drop_known_changes(trial_changes: &mut Vec<Change>, found: &Differences) {
     let mut shown = HashSet::new();
-    for Change { edit, .. } in changes::of_resources(found).chain(of_remainders) {
+    for Change { edit, .. } in shown_changes(found) {
         shown.insert((&edit.path, &edit.old, &edit.new));
     }
     trial_changes.retain(|change| {

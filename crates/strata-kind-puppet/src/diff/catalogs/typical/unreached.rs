@@ -11,8 +11,9 @@ use strata_site::diff::{Differences, Gap, Ledger, Remainder, RemainderKind};
 
 use super::lines::{ChangedCode, ChangedLine};
 use super::{TypicalComparison, quoted};
+use crate::diff::catalogs::lock;
 use crate::diff::gaps;
-use crate::diff::remainder;
+use crate::diff::remainder::{self, WrittenFiles};
 
 /// The most definitions between a line and the host that is tried for it.
 const MAX_STEPS: usize = 3;
@@ -20,7 +21,9 @@ const MAX_STEPS: usize = 3;
 impl TypicalComparison<'_> {
     /// Runs the trials, and then reports the changed lines that are still not reached.
     pub(crate) fn add_remainders(&self, found: &mut Differences, ledger: &mut Ledger<'_>) {
-        self.excuse_old_errors(found);
+        if let Some(groups) = &mut found.resources {
+            lock(&self.old_errors).excuse(self.fleets.new, groups);
+        }
         self.add_trials(found);
         for code in &self.changed_code {
             ledger.close_despite(code.identity, &[gaps::CODE, gaps::TEMPLATE, Gap::FILE]);
@@ -35,7 +38,8 @@ impl TypicalComparison<'_> {
     fn unreached_lines(&self, code: &ChangedCode<'_>, first_line: &ChangedLine) -> Remainder {
         let hunks: HashSet<_> = code.unreached().map(|line| line.hunk).collect();
         let is_unreached = |hunk| hunks.contains(&hunk);
-        let change = remainder::of_lines(self.files, code.identity, code.shown, is_unreached);
+        let change =
+            WrittenFiles::new(self.files).changed_lines(code.identity, code.shown, &is_unreached);
         let owner = quoted(code.owner_of(first_line));
         let way = self.describe_way_to(code, first_line);
         // A skipped sample may well reach the lines.
@@ -44,15 +48,13 @@ impl TypicalComparison<'_> {
         } else {
             RemainderKind::Unreached
         };
-        Remainder {
-            kind,
-            subject: format!("{owner} ({}:{}){way}", code.shown, first_line.number),
-            readers: Vec::new(),
-            changes: vec![change],
-        }
+        let subject = format!("{owner} ({}:{}){way}", code.shown, first_line.number);
+        remainder::new(kind, subject, vec![change])
     }
 
-    /// Lists a user of the owner of a line, a user of that, and so on until some host has the code.
+    /// Follows the users upward from the owner of a line, until it arrives at code that some host has.
+    ///
+    /// For a line of `web::tls`, that may be `include web::tls` in `web`, and then `include web` in `role::shop`.
     pub(super) fn chain_of_users<'s>(
         &'s self,
         code: &'s ChangedCode<'_>,
@@ -75,10 +77,8 @@ impl TypicalComparison<'_> {
     /// Says how a line can be reached, as in ``, declared by `queue` if `$gpu` ``.
     fn describe_way_to(&self, code: &ChangedCode<'_>, line: &ChangedLine) -> String {
         let site_of_line = &self.fleets[line.side].parts[code.part].site;
-        let mut way = match line.condition(site_of_line) {
-            Some(condition) => format!(", {condition}"),
-            None => String::new(),
-        };
+        let mut way =
+            line.condition(site_of_line).map_or_default(|condition| format!(", {condition}"));
         let owner = code.owner_of(line);
         // No code uses an owner such as `node default`.
         let can_be_used = !owner.contains(' ');
