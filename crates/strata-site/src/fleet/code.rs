@@ -1,4 +1,4 @@
-//! What the code of a site says about a key.
+//! What the Puppet code of a site says about a key: the parameter that takes it, and the calls that look it up.
 
 use strata_value::Value;
 
@@ -13,7 +13,6 @@ pub struct Parameter {
     pub default: Option<String>,
     /// Its `@param` text in the comment above the class.
     pub description: Option<String>,
-    /// Where the parameter is declared.
     pub location: Location,
 }
 
@@ -26,7 +25,6 @@ pub struct Call {
     pub merge: Option<Value>,
     /// Whether it spells out the whole key. Otherwise it only may read it.
     pub is_exact: bool,
-    /// Where it is written.
     pub location: Location,
 }
 

@@ -59,7 +59,8 @@ impl Parsed<'_> {
     pub fn last_line(self, line: usize) -> usize {
         let start = self.text.line_start(line).unwrap_or_default();
         let entries = &self.outline.entries;
-        let Some(entry) = entries.get(entries.partition_point(|it| it.key.start < start)) else {
+        let Some(entry) = entries.get(entries.partition_point(|entry| entry.key.start < start))
+        else {
             return line;
         };
         // A block of text ends after its last newline.
@@ -67,7 +68,7 @@ impl Parsed<'_> {
         self.text.line_at(written.len() as u32).max(line)
     }
 
-    /// Returns `None` if the place of some secret is unknown.
+    /// Returns the lines without their secrets, or `None` if some secret cannot be located in the text.
     pub fn listing(
         self,
         values: &[RootValue],
@@ -119,7 +120,7 @@ fn hidden_values(
     document_end: usize,
 ) -> Option<Vec<Range<usize>>> {
     let outline = file.outline;
-    let value_around = |offset| outline.around(offset).next().map(|it| it.key.end..it.end);
+    let value_around = |offset| outline.around(offset).next().map(|entry| entry.key.end..entry.end);
     let mut hidden = Vec::new();
 
     // Whole values are found by name, because a key may be written twice.
@@ -168,7 +169,9 @@ fn next_data(file: Parsed<'_>, offset: usize) -> Option<usize> {
     None
 }
 
-/// Judges adjacent comments together, because an old value may have been commented out line by line.
+/// Returns the ranges of the comments that touch a secret, or that may have one.
+///
+/// Adjacent comments are judged together, because an old value may have been commented out line by line.
 fn hidden_comments(
     file: Parsed<'_>,
     hidden_values: &[Range<usize>],
@@ -177,7 +180,7 @@ fn hidden_comments(
     let line_at = |offset: usize| file.text.line_at(offset as u32);
     // The first and the last line of each secret.
     let edges: BTreeSet<_> =
-        hidden_values.iter().flat_map(|it| [line_at(it.start), line_at(it.end)]).collect();
+        hidden_values.iter().flat_map(|value| [line_at(value.start), line_at(value.end)]).collect();
     let are_adjacent = |above: &Range<usize>, below: &Range<usize>| {
         line_at(below.start) <= line_at(above.start) + 1
     };

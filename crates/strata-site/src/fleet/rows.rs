@@ -1,4 +1,4 @@
-//! Who gets which value of one key.
+//! Looks up one key for many hosts, and returns a [`Row`] for each distinct result. Commands and the explorer show these.
 
 use std::cmp::Reverse;
 

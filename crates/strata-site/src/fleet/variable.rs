@@ -7,11 +7,10 @@ use crate::Location;
 /// A variable that chooses the files of a host.
 #[derive(Debug)]
 pub struct Variable {
-    /// As in the token.
+    /// As a level writes it, such as `facts.role`.
     pub name: String,
     /// `None` if it is undefined or unknown.
     pub value: Option<Value>,
-    /// Where it comes from.
     pub source: Source,
 }
 
@@ -22,7 +21,6 @@ pub enum Source {
     Host,
     /// `--scope`.
     Given,
-    /// The node classifier.
     Classifier,
     /// A line of the main manifest.
     Code(Option<Location>),

@@ -1,4 +1,6 @@
-//! The doubts about the values of a table, and the hosts that share them.
+//! The [doubts](Doubt) about the values of a [`LayeredFleet`]: why a real host may get another value than Strata shows.
+//!
+//! Hosts share an answer only if they also share its doubts, so the grouping of hosts for a lookup is here too.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +10,7 @@ use strata_lookup::{Dialect, LookupKey};
 use strata_value::{Entry, Map, Origin, Step, Value};
 
 use super::{Alternative, Found, LayeredFleet};
-use crate::model::hosts::{by_columns, numbered, numbered_in};
+use crate::model::hosts::{gather, numbered, numbered_in};
 use crate::model::marks::shares_memory;
 use crate::model::{Cause, Doubt, HostId, State};
 
@@ -76,11 +78,12 @@ impl LayeredFleet {
         &self.rules_of(host).alternatives
     }
 
-    /// Returns the values of a host if it reads those of some files that it may read.
+    /// Returns the values that a host would have if it also read `files`.
+    ///
+    /// They are those of its largest alternative that needs no other files, or else its usual ones.
     pub(super) fn values_with(&self, host: HostId, files: &[String]) -> Option<&Map> {
-        let fitting = self.alternatives(host).iter();
-        let fitting = fitting.filter(|it| it.files.iter().all(|file| files.contains(file)));
-        match fitting.max_by_key(|it| it.files.len()) {
+        let fits = |other: &&Alternative| other.files.iter().all(|file| files.contains(file));
+        match self.alternatives(host).iter().filter(fits).max_by_key(|other| other.files.len()) {
             Some(alternative) => Some(&alternative.values),
             None => self.result(host).as_ref().ok(),
         }
@@ -102,9 +105,10 @@ impl LayeredFleet {
                 reasons[host as usize] = (number, Doubt::subjects(&self.doubts(host, key)));
             }
         }
-        by_columns(&hosts, [numbered(reasons.into_iter()).into()])
+        gather(&hosts, &numbered(reasons.into_iter()))
     }
 
+    /// For a kind whose values do not follow from the table, this evaluates the key for each host.
     fn groups_by_evaluation(&self, key: &LookupKey) -> Vec<Vec<HostId>> {
         let hosts = self.all_hosts();
         let mut numbers = ValueNumbers::default();
@@ -117,7 +121,7 @@ impl LayeredFleet {
             let subjects: Vec<_> = doubts.into_iter().flat_map(|doubt| doubt.subjects).collect();
             Ok::<_, State>((value.map(|value| numbers.of(value)), start, subjects))
         });
-        by_columns(&hosts, [numbered(reasons).into()])
+        gather(&hosts, &numbered(reasons))
     }
 }
 
@@ -125,7 +129,7 @@ impl LayeredFleet {
 #[derive(Default)]
 struct ValueNumbers {
     known: HashMap<(Value, Vec<Origin>), u32>,
-    /// Most hosts have the very value of the host before, and it may be a list of all hosts.
+    /// The previous value and its number. Most hosts share its memory, and hashing it again is slow if it lists all hosts.
     latest: Option<(Value, u32)>,
 }
 

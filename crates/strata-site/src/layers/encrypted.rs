@@ -14,7 +14,7 @@ const HIDDEN_NOTE: &str = "the reason is not shown, because it may quote a secre
 impl LayeredFleet {
     /// Returns the keys that `sops` encrypts for any host of the site, and those that have copies of their values.
     ///
-    /// That reads the files of other hosts, so it waits for the first value that is shown.
+    /// Finding them reads the files of other hosts, so that happens only on first use.
     pub(crate) fn encrypted_keys(&self) -> &EncryptedKeys {
         self.encrypted.get_or_init(|| self.table.form.encrypted_keys(self))
     }
@@ -46,7 +46,9 @@ impl LayeredFleet {
         }
     }
 
-    /// The message of a failed validation may quote the plain value of an encrypted key.
+    /// Removes the notes and the quoted source from the errors of each host that sets an encrypted key.
+    ///
+    /// The message of a failed validation may quote the plain value of such a key.
     pub(super) fn hide_encrypted_keys_in_errors(&mut self) {
         if !self.table.rules.has_values_in_errors {
             return;

@@ -1,16 +1,19 @@
-//! Explains a value in the form that Hiera's explanations have.
+//! Explains where a value of a [`LayeredFleet`] comes from, for `lookup --explain` and the explorer.
+//!
+//! The result is the [`Explanation`] that Hiera gives too: a report for each level, and the decisions of the merge.
 
 use strata_lookup::{
     Answer, Explanation, FoundIn, Layer, LevelReport, LookupKey, Outcome, Query, StrategySource,
 };
-use strata_merge::{DecisionLog, Lists};
+use strata_merge::{Decision, DecisionLog, Lists};
 use strata_value::{Key, Origin, Path, Value};
 
 use super::{Choice, Keys, LayeredFleet, Trace};
 use crate::model::HostId;
+use crate::model::marks::has_part;
 
 impl LayeredFleet {
-    /// Of the query, only the default counts.
+    /// Explains a key for a host. It uses only the default of the query.
     pub(super) fn explanation(
         &self,
         host: HostId,
@@ -22,20 +25,10 @@ impl LayeredFleet {
             Some(value) => Some(answer(self.marked_for(host, key, &value), FoundIn::Data)),
             None => query.default.map(|value| answer(value.clone(), FoundIn::Default)),
         });
-        let root = self.key(key.root());
-        let deep_merge = root.and_then(|root| root.deep_merge);
-        let mut decisions = Vec::new();
-        // The path of a decision shows the names inside the value.
-        if let Some(root) =
-            root.filter(|root| deep_merge.is_some() && !root.is_secret && result.is_ok())
-            && !self.rules_of(host).has_own_merge
-        {
-            let mut log = DecisionLog::new();
-            self.merged(root, &self.chain(host, key.root()), |_| false, &mut log);
-            decisions.extend(log.iter().filter_map(|(path, it)| Some((key.below(path)?, *it))));
-        }
+        let deep_merge = self.key(key.root()).and_then(|root| root.deep_merge);
+        let decisions = if result.is_ok() { self.merge_decisions(host, key) } else { Vec::new() };
         let trace = self.table.form.trace(self, host, key);
-        // Plain settings report on the part that was asked for.
+        // The trace of plain settings is about the part that was asked for. Other reports are about the root key.
         let is_evaluated = self.table.rules.is_evaluated;
         let is_of_root_key = is_evaluated || trace.is_none();
         let Trace { levels, references } = trace.unwrap_or_else(|| Trace {
@@ -73,32 +66,48 @@ impl LayeredFleet {
         explanation
     }
 
+    /// Repeats the deep merge of a key, and returns what it decides at each path below the key.
+    fn merge_decisions(&self, host: HostId, key: &LookupKey) -> Vec<(Path, Decision)> {
+        let Some(root) = self.key(key.root()) else { return Vec::new() };
+        // The path of a decision would show the names inside a secret.
+        if root.deep_merge.is_none() || root.is_secret || self.rules_of(host).has_own_merge {
+            return Vec::new();
+        }
+        let mut log = DecisionLog::new();
+        self.merged(root, &self.chain(host, key.root()), |_| false, &mut log);
+        log.iter().filter_map(|(path, decision)| Some((key.below(path)?, *decision))).collect()
+    }
+
     /// Reports on each level, highest first, and last on the variable's default.
     fn reports(&self, host: HostId, key: Key, is_deep: bool) -> Vec<LevelReport> {
         let choices = &self.table.choices[host as usize];
         let layers = choices.iter().filter_map(Choice::layer).map(|id| &self.table.layers[id]);
-        let is_merged = is_deep && layers.filter(|it| it.values.get(key).is_some()).count() > 1;
+        let is_merged =
+            is_deep && layers.filter(|layer| layer.values.get(key).is_some()).count() > 1;
         let mut has_winner = false;
-        let mut outcome_of =
-            |origin, may_merge: bool| match std::mem::replace(&mut has_winner, true) {
-                _ if self.result(host).is_err() => Outcome::Present(origin),
-                _ if is_merged && may_merge => Outcome::Merged(origin),
-                false => Outcome::Won(origin),
-                true => Outcome::Shadowed(origin),
-            };
+        let mut outcome_of = |origin, may_merge: bool| {
+            let is_first = !std::mem::replace(&mut has_winner, true);
+            if self.result(host).is_err() {
+                Outcome::Present(origin)
+            } else if is_merged && may_merge {
+                Outcome::Merged(origin)
+            } else if is_first {
+                Outcome::Won(origin)
+            } else {
+                Outcome::Shadowed(origin)
+            }
+        };
 
         let mut reports = Vec::new();
         for (level, choice) in self.table.levels.iter().zip(choices).rev() {
             let (place, outcome) = match choice {
-                // Elsewhere, such a level only pads the table.
+                // Only a document really skips levels. For other kinds, such a level pads the table.
                 Choice::NotSearched if self.table.rules.keys != Keys::OfDocument => continue,
                 Choice::Read(id) => {
                     let layer = &self.table.layers[*id];
-                    let outcome = match (
-                        layer.values.entry(key).filter(|_| self.rules_of(host).declares(key)),
-                        layer.errors.iter().next(),
-                    ) {
-                        (Some(entry), _) => {
+                    let is_declared = self.rules_of(host).declares(key);
+                    let outcome = match (layer.values.entry(key), layer.errors.iter().next()) {
+                        (Some(entry), _) if is_declared => {
                             outcome_of(entry.value.origin().or(entry.key_origin), true)
                         }
                         (_, Some(error)) => Outcome::Failed(error.message.clone()),
@@ -120,25 +129,24 @@ impl LayeredFleet {
         reports
     }
 
-    /// Finds what is written for a root key, in the layer or the default whose value starts at `origin`.
+    /// Finds the layer or the default that sets a root key at `origin`. Returns the place to show, and the written value.
     pub(super) fn written_at(
         &self,
         host: HostId,
         key: Key,
         origin: Origin,
     ) -> Option<(Origin, Value)> {
-        for link in self.chain(host, key) {
-            if let Some(entry) = self.entry(link, key)
-                && entry.value.origin().or(entry.key_origin) == origin
-            {
-                return Some((entry.key_origin, self.as_written(entry)));
-            }
+        let chain = self.chain(host, key);
+        let entries = || chain.iter().filter_map(|link| self.entry(*link, key));
+        if let Some(entry) =
+            entries().find(|entry| entry.value.origin().or(entry.key_origin) == origin)
+        {
+            return Some((entry.key_origin, self.as_written(entry)));
         }
         // An explanation has the origin of the part that was asked for.
-        for entry in self.chain(host, key).into_iter().filter_map(|link| self.entry(link, key)) {
-            if has_origin(&entry.value, origin) {
-                return Some((origin, self.as_written(entry)));
-            }
+        let is_at_origin = |part: &Value| part.origin() == origin;
+        if let Some(entry) = entries().find(|entry| has_part(&entry.value, &is_at_origin)) {
+            return Some((origin, self.as_written(entry)));
         }
         let root = self.key(key)?;
         let default = root.default.as_ref().filter(|default| default.origin() == origin)?;
@@ -162,17 +170,15 @@ impl LayeredFleet {
             let Some((_, whole)) = self.written_at(host, *key, origin) else { continue };
             let marks = whole.marks();
             let Some(part) = steps.get(&whole.reveal(marks)).cloned() else { continue };
-            // Only maps merge. For anything else, the highest one wins.
-            if report.outcome == Outcome::Merged(origin) && part.as_map().is_none() {
-                report.outcome =
-                    if all.is_empty() { Outcome::Won(origin) } else { Outcome::Shadowed(origin) };
-            }
             // The line of the part says more than that of its root key.
-            if let Outcome::Won(at) | Outcome::Merged(at) | Outcome::Shadowed(at) =
-                &mut report.outcome
-            {
-                *at = part.origin().or(origin);
-            }
+            let at = part.origin().or(origin);
+            report.outcome = match report.outcome {
+                Outcome::Won(_) => Outcome::Won(at),
+                Outcome::Merged(_) if part.as_map().is_some() => Outcome::Merged(at),
+                // Only maps merge. For anything else, the highest one wins.
+                Outcome::Merged(_) if all.is_empty() => Outcome::Won(at),
+                _ => Outcome::Shadowed(at),
+            };
             all.push((report, part.marked(marks)));
         }
         all
@@ -195,11 +201,4 @@ pub fn level_report(
         template_origin: origin,
         outcome,
     }
-}
-
-/// The limit on the depth of values bounds the recursion.
-fn has_origin(value: &Value, origin: Origin) -> bool {
-    value.origin() == origin
-        || value.as_seq().is_some_and(|all| all.iter().any(|it| has_origin(it, origin)))
-        || value.as_map().is_some_and(|all| all.iter().any(|it| has_origin(&it.value, origin)))
 }

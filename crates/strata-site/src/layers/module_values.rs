@@ -1,4 +1,4 @@
-//! The values of a local, or of a variable of any module, for each host or stack.
+//! Evaluates a local or a variable of any module of HCL for all hosts or stacks, so that an editor can show its values.
 
 use std::cmp::Reverse;
 
@@ -14,15 +14,16 @@ use crate::secrets::{content, trail_of};
 /// The most catalogs to evaluate for one question.
 const MAX_EVALUATIONS: usize = 200;
 
-/// A variable or a local, for one host.
+/// The question that a kind gets in [`Form::evaluate_name`](super::Form::evaluate_name): a variable or a local, for one host.
 #[derive(Clone, Copy)]
 pub struct NamedValue<'n> {
     pub fleet: &'n LayeredFleet,
     pub host: HostId,
     /// The identity of its module's directory.
     directory: &'n str,
+    /// Such as `var.zone` or `local.tags`.
     pub address: &'n str,
-    /// For a kind whose evaluation starts no trail by itself.
+    /// Follows the secrets without a mark, for a kind whose evaluation has no trail of its own.
     pub trail: &'n SecretTrail,
 }
 
@@ -47,7 +48,8 @@ impl LayeredFleet {
             let name = NamedValue { fleet: self, host, directory, address, trail };
             let states = self.table.form.evaluate_name(&name);
             let hides_all = self.has_unmarked_secrets(host);
-            states.iter().map(|state| state.map(|it| hidden_if(hides_all, it))).collect::<Vec<_>>()
+            let hide = |value: &Value| hidden_if(hides_all, value);
+            states.iter().map(|state| state.map(hide)).collect::<Vec<_>>()
         });
 
         let mut rows: Vec<Row> = Vec::new();
@@ -70,6 +72,7 @@ impl LayeredFleet {
 }
 
 impl NamedValue<'_> {
+    /// Whether the question is about the module in this directory.
     pub fn is_in(&self, directory: &str) -> bool {
         self.fleet.files.identity(directory) == self.directory
     }

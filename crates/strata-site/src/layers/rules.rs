@@ -1,4 +1,6 @@
-//! [`Rules`]: the ways in which the tables of two kinds differ, as data.
+//! [`Rules`] and [`HostRules`]: the ways in which kinds differ, as data.
+//!
+//! A kind puts them into its [table of layers](super::Table), so that shared code never asks which kind it has.
 
 use hashbrown::HashSet;
 use strata_files::Files;
@@ -10,7 +12,7 @@ use strata_value::{Key, Map, Value};
 #[expect(clippy::struct_excessive_bools, reason = "each kind has its own combination")]
 pub struct Rules {
     pub keys: Keys,
-    /// Gives a value the kinds that YAML and JSON have.
+    /// Converts a value to the types of YAML and JSON, as [`of_hcl`](super::of_hcl) does.
     pub as_data: fn(&Value) -> Value,
     /// How a deep merge treats lists.
     pub lists: Lists,
@@ -34,14 +36,14 @@ pub struct Rules {
     pub is_installed: fn(&str, &dyn Files) -> bool,
 }
 
-/// What says which root keys there are, and how they merge.
+/// Where the root keys come from, and how they merge.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Keys {
     /// Typed variables. Each host has all of them.
     Declared,
-    /// The layers. Their document has one merge for all keys.
+    /// The keys in the layers of a CCM document, which has one merge for all keys.
     OfDocument,
-    /// The layers alone. Maps always merge, hosts may disagree on where they have maps, and keys keep their order.
+    /// The keys in the layers, which nothing declares. Maps always merge, hosts may disagree on where they have maps, and keys keep their order.
     Free,
 }
 
@@ -54,11 +56,11 @@ pub struct HostRules {
     pub computed: Vec<Key>,
     /// Whether code that Strata has not read may declare further root keys.
     pub may_declare_more: bool,
-    /// Its files that hide even their keys.
+    /// Its files that are encrypted as a whole, as by Ansible Vault, so that even their keys are unknown.
     pub sealed_files: Vec<String>,
-    /// Its values if it has further layers.
+    /// The values that it would have with further files, which it may or may not read.
     pub alternatives: Vec<Alternative>,
-    /// Whether a framework merges its values, by rules of its own.
+    /// Whether a framework, such as Helm or Spring, merges its values by rules of its own.
     pub has_own_merge: bool,
     /// Whether that framework merges lists by the positions of their members.
     pub merges_lists_by_position: bool,

@@ -1,4 +1,7 @@
-//! The value of one key for a host, and the layers that it comes from.
+//! Looks up one key of a [`LayeredFleet`] for a host, marks its secrets, and finds the layers that it comes from.
+//!
+//! The *chain* of a root key is the list of a host's layers that set the key or remove a part of it, lowest first.
+//! Each of them is a [`Link`].
 
 use std::borrow::Cow;
 
@@ -8,8 +11,8 @@ use strata_merge::{Log, Strategy};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, Value};
 
 use super::{LayerId, LayeredFleet, RootKey};
-use crate::model::hosts::{by_columns, numbered};
-use crate::model::marks::{hidden_if, replace_leaves};
+use crate::model::hosts::{by_columns, gather, numbered};
+use crate::model::marks::{hidden_if, map_members, replace_leaves};
 use crate::model::{HostId, State};
 use crate::secrets::{PublishingFilter, content};
 
@@ -42,13 +45,14 @@ impl LayeredFleet {
         let Some(root) = values.get(key.root()) else { return Ok(None) };
         let marks = root.marks();
         let mut root = self.as_data(&root.reveal(marks));
-        // A decrypted value has no location either.
+        // A default has no location, so it gets that of its variable. A decrypted value from a layer must not get it.
         if self.has_catalogs() && (marks.is_empty() || self.chain(host, key.root()).is_empty()) {
-            root = located(&root, self.key(key.root()).map_or(Origin::NONE, |it| it.declaration));
+            let declaration = self.key(key.root()).map_or(Origin::NONE, |key| key.declaration);
+            root = located(&root, declaration);
         }
         let found = match key.dig(&root, Dialect::Hiera) {
             Ok(found) => found,
-            // No type says that the hosts agree on where they have maps.
+            // Without types, one host may have a string where another has a map. The key is then only missing.
             Err(error)
                 if self.has_free_keys() && error.code == strata_lookup::dig::INAPPLICABLE =>
             {
@@ -74,19 +78,22 @@ impl LayeredFleet {
 
     /// Marks the secrets without knowing the host. The key is [as the layers have it](Self::own_key).
     pub(super) fn marked_by_key(&self, key: &LookupKey, value: &Value) -> Value {
-        // The segments of a path end early, so they do not say where in its value the secrets are.
+        // The segments of a path such as `users[name=ann]` do not reach its value, so any part of that may be secret.
         let has_credentials = self.key(key.root()).is_some_and(|root| !root.credentials.is_empty());
         let has_secret_part = has_credentials || self.encrypted_keys().reaches_into(key.root());
         hidden_if(key.is_path() && has_secret_part, &self.mark(key.root(), key.segments(), value))
     }
 
-    /// `segments` lead from the root key to the value.
+    /// Marks the secrets in the part of a root key that `segments` lead to.
     pub(super) fn mark(&self, root: Key, segments: &[Segment], value: &Value) -> Value {
         let name = root.as_str().unwrap_or_default();
         let mut value = self.encrypted_keys().mark_part(name, segments, &content::mark(value));
         for path in self.key(root).into_iter().flat_map(|key| &key.credentials) {
-            let mut steps = segments.iter().zip(path);
-            if steps.all(|(segment, name)| !matches!(segment, Segment::Name(own) if own != name)) {
+            let differs = |(segment, name): (&Segment, &Key)| match segment {
+                Segment::Name(own) => own != name,
+                Segment::Number(_) => false,
+            };
+            if !segments.iter().zip(path).any(differs) {
                 value = mark_at(&value, path.get(segments.len()..).unwrap_or_default());
             }
         }
@@ -95,7 +102,7 @@ impl LayeredFleet {
 
     /// Whether a host has a key that the evaluation takes as plain, although it is a secret of the fleet.
     ///
-    /// A filter of git may have decrypted its file, or only other hosts read it from an encrypted one.
+    /// That happens if git has decrypted the host's file on checkout, or if only other hosts have the key encrypted.
     pub fn has_unmarked_secrets(&self, host: HostId) -> bool {
         let Ok(values) = self.result(host) else { return false };
         let mut secrets = self.keys.values().filter(|key| key.is_secret);
@@ -142,7 +149,7 @@ impl LayeredFleet {
                 column[*host as usize] = number;
             }
         }
-        by_columns(&hosts, [column.into()])
+        gather(&hosts, &column)
     }
 
     /// Lists the layers of a host that have a part in a root key, lowest first.
@@ -171,7 +178,7 @@ impl LayeredFleet {
         removals.filter_map(move |(path, origin)| Some((path.strip_prefix(&[key])?, *origin)))
     }
 
-    /// Merges the values of a chain as they are written, as if the layers that are gone did not have the key.
+    /// Merges the values of a chain as they are written. It skips the values of the layers for which `is_gone` holds.
     ///
     /// Returns `None` if no value is left, or if a removal finds nothing.
     pub(crate) fn merged(
@@ -182,24 +189,23 @@ impl LayeredFleet {
         log: &mut impl Log,
     ) -> Option<Value> {
         let name = key.name.root();
-        let lists = self.table.rules.lists;
+        let strategy = Strategy::Overlay(self.table.rules.lists);
         let mut result = None;
         for link in chain {
             for (path, origin) in self.removals(*link, name) {
                 result = Some(strata_merge::remove(&result?, path, origin, log).ok()?);
             }
-            let Some(entry) = self.entry(*link, name).filter(|_| !is_gone(link.layer)) else {
-                continue;
-            };
-            result = match result {
-                Some(below) if key.deep_merge.is_some() => strata_merge::merge(
-                    &Strategy::Overlay(lists),
-                    &[entry.value.clone(), below],
-                    log,
-                )
-                .ok()?,
-                _ => Some(entry.value.clone()),
-            };
+            if let Some(entry) = self.entry(*link, name)
+                && !is_gone(link.layer)
+            {
+                let above = entry.value.clone();
+                result = match result {
+                    Some(below) if key.deep_merge.is_some() => {
+                        strata_merge::merge(&strategy, &[above, below], log).ok()?
+                    }
+                    _ => Some(above),
+                };
+            }
         }
         result
     }
@@ -207,19 +213,17 @@ impl LayeredFleet {
 
 /// Gives an origin to each part of a value that has none.
 pub fn located(value: &Value, origin: Origin) -> Value {
-    let inner = |value: &Value| located(value, origin);
-    let located = match (value.as_seq(), value.as_map()) {
-        _ if value.contains_marks() => value.clone(),
-        (Some(seq), _) => Value::list(seq.iter().map(inner).collect::<Vec<_>>()),
-        (_, Some(map)) => Value::map(map.map_values(|_, entry| inner(&entry.value))),
-        _ => value.clone(),
+    let located = if value.contains_marks() {
+        value.clone()
+    } else {
+        map_members(value, |member| located(member, origin))
     };
     located.at(value.origin().or(origin))
 }
 
-/// Gives a value of HCL the kinds that YAML and JSON have, so that it equals the same value from any site.
+/// Converts a value of HCL to the types of YAML and JSON, so that it equals the same value from any site.
 ///
-/// An encrypted value becomes its ciphertext, and all that is computed from one a hidden null.
+/// An encrypted value becomes its ciphertext, and a value that is computed from one becomes a hidden null.
 pub fn of_hcl(value: &Value) -> Value {
     let data = match value.kind() {
         Kind::Marked(_) => of_hcl(&value.reveal(value.marks())).marked(value.marks()),
@@ -245,6 +249,7 @@ pub fn of_hcl(value: &Value) -> Value {
 }
 
 impl PublishingFilter {
+    /// Collects the secrets in all layers and defaults of a fleet.
     pub(crate) fn add_layers(&mut self, fleet: &LayeredFleet) {
         let written = fleet.table.layers.iter().flat_map(|layer| &layer.values);
         let written = written.filter_map(|entry| Some((fleet.key(entry.key)?, &entry.value)));

@@ -1,4 +1,4 @@
-//! The lines of a file that a host gets, and where each comes from.
+//! The lines of a file that a host gets, and where each comes from. Each kind fills them in for `strata catalog`.
 
 use hashbrown::HashSet;
 use strata_value::Value;
@@ -41,26 +41,24 @@ pub struct ExplainedLine {
     pub text: String,
     /// The line of a template, a manifest or a file that writes it.
     pub location: Option<Location>,
-    /// Whether it is written there as it is. Then its reasons are only those of conditions and loops.
+    /// Whether the template has it as it is. Then its reasons are only those of conditions and loops.
     pub is_verbatim: bool,
     /// The keys, defaults and facts behind it. Those of its values come before those of its conditions.
     pub reasons: Vec<Reason>,
 }
 
 impl ExplainedLine {
-    /// Lists the reasons that are worth a glance, each name once. A default counts only in the first place.
+    /// Lists the keys and facts to print beside the line, each once. A default counts only if nothing comes before it.
     ///
-    /// A verbatim line has only the keys and facts that decide whether it is there, unless the line above has them too.
+    /// A verbatim line leaves out defaults, and the reasons that the line `above` has too.
     pub fn main_reasons(&self, above: Option<&Self>) -> Vec<&Reason> {
         let mut names = HashSet::new();
         let mut main = Vec::new();
         for reason in &self.reasons {
+            if self.is_verbatim && above.is_some_and(|above| above.reasons.contains(reason)) {
+                continue;
+            }
             let name = match reason {
-                _ if self.is_verbatim
-                    && above.is_some_and(|above| above.reasons.contains(reason)) =>
-                {
-                    continue;
-                }
                 Reason::Data(name, _) | Reason::Host(name) => name,
                 Reason::Default(name, _) if !self.is_verbatim && main.is_empty() => name,
                 _ => continue,

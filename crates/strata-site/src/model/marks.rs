@@ -34,10 +34,7 @@ pub(crate) fn redacted(value: &Value) -> Value {
         return value.clone();
     }
     replace_leaves(value, |leaf| {
-        if !leaf.contains_marks() {
-            return None;
-        }
-        Some(Value::NULL.marked(leaf.all_marks()).at(leaf.origin()))
+        leaf.contains_marks().then(|| Value::NULL.marked(leaf.all_marks()).at(leaf.origin()))
     })
 }
 
@@ -60,6 +57,24 @@ pub fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
         return map.iter().any(|entry| has_leaf(&entry.value, is_wanted));
     }
     is_wanted(value)
+}
+
+/// Whether a value is wanted, or any member of it at any depth. The limit on the depth of values bounds the recursion.
+pub(crate) fn has_part(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
+    let has = |member| has_part(member, is_wanted);
+    is_wanted(value)
+        || value.as_seq().is_some_and(|list| list.iter().any(has))
+        || value.as_map().is_some_and(|map| map.iter().any(|entry| has(&entry.value)))
+}
+
+/// Converts each member of a map or a list, and keeps its origin. Any other value stays as it is.
+pub(crate) fn map_members(value: &Value, change: impl Fn(&Value) -> Value) -> Value {
+    let changed = match (value.as_map(), value.as_seq()) {
+        (Some(map), _) => Value::map(map.map_values(|_, entry| change(&entry.value))),
+        (_, Some(list)) => Value::list(list.iter().map(change).collect::<Vec<_>>()),
+        _ => value.clone(),
+    };
+    changed.at(value.origin())
 }
 
 /// Whether two collections are clones of each other. They then have the same leaves, with the same origins.

@@ -91,11 +91,8 @@ pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Syn
     });
     // If an item was skipped, this unwinds. So each item has its result below.
     checkpoint();
-    results.into_iter().filter_map(take_result).collect()
-}
-
-fn take_result<R>(result: Mutex<Option<R>>) -> Option<R> {
-    result.into_inner().unwrap_or_else(PoisonError::into_inner)
+    let take = |result: Mutex<_>| result.into_inner().unwrap_or_else(PoisonError::into_inner);
+    results.into_iter().filter_map(take).collect()
 }
 
 /// Like [`map`], for work that needs a large stack. Even a single item gets a thread with one.

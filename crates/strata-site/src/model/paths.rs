@@ -1,4 +1,4 @@
-//! Divides a value into the parts that have a path of their own.
+//! Divides a value into the parts that have a path of their own, such as `db.port` or `users[name=ann]`.
 //!
 //! The entries of a map are parts, and so are the members of a list of maps. Any other list is one value.
 

@@ -1,4 +1,4 @@
-//! [`PlannedResource`]: for a kind that has plans instead of catalogs.
+//! [`PlannedResource`]: a resource that Terraform would manage. A stack has these where a host has a catalog.
 
 use super::{Location, State};
 

@@ -18,6 +18,7 @@ pub enum Reason {
     Line(Location),
 }
 
+/// Returns the JSON form of a reason, such as `{key, location}`.
 pub fn reason_record(reason: &Reason) -> Value {
     let named = match reason {
         Reason::Data(key, _) => Some(("key", Value::string(key))),
@@ -28,12 +29,12 @@ pub fn reason_record(reason: &Reason) -> Value {
     record(named.into_iter().chain([("location", optional(reason.location()))]))
 }
 
+/// Returns the JSON form of a location, or null.
 pub fn optional(location: Option<&Location>) -> Value {
     location.map_or(Value::NULL, records::location)
 }
 
 impl Reason {
-    /// Where it is written.
     pub fn location(&self) -> Option<&Location> {
         match self {
             Self::Data(_, location) | Self::Default(_, location) => location.as_ref(),

@@ -11,9 +11,6 @@ use crate::diff::{self, Change, Diff, ResourceFate};
 /// The placeholder for a secret.
 pub const SENSITIVE: &str = "(sensitive)";
 
-/// Stands for a value that an editor hides on a guess.
-pub const MAY_BE_SECRET: &str = "(may be a secret)";
-
 /// A named member of a [`record`].
 pub type Field = (&'static str, Value);
 
@@ -35,7 +32,6 @@ pub fn record(fields: impl IntoIterator<Item = Field>) -> Value {
     Value::map(fields.into_iter().map(|(name, value)| (Key::new(name), value)).collect::<Map>())
 }
 
-/// Collects values into a list.
 pub fn list(values: impl IntoIterator<Item = Value>) -> Value {
     Value::list(Vec::from_iter(values))
 }
@@ -55,7 +51,6 @@ pub fn location(location: &Location) -> Value {
     record([("file", Value::string(&location.file)), ("line", number(location.line))])
 }
 
-/// Lists each [`location`].
 pub fn locations<'l>(all: impl IntoIterator<Item = &'l Location>) -> Value {
     list(all.into_iter().map(location))
 }
@@ -223,7 +218,6 @@ fn hunk(hunk: &diff::Hunk) -> Value {
     ])
 }
 
-/// Names a kind of change.
 pub fn kind(kind: diff::Kind) -> Value {
     Value::string(match kind {
         diff::Kind::Added => "added",
@@ -289,7 +283,12 @@ pub fn summary(diff: &Diff, names: &[&str]) -> Vec<Field> {
         ("unknown", strings(&diff.unknown)),
     ];
     fields.extend(omissions(diff));
-    fields.extend(of_samples(diff, names));
+    if diff.has_samples {
+        let possible = diff.possible.iter().map(|(key, samples)| {
+            record([("key", Value::string(key)), ("hosts", hosts(samples, names))])
+        });
+        fields.extend([flag("samples"), ("possible", list(possible))]);
+    }
     if diff.has_catalogs || diff.has_samples {
         fields.push(("may_change", number(diff.may_change)));
     }
@@ -305,17 +304,6 @@ pub fn certainty(group: &diff::Group) -> Vec<Field> {
     // The first change says what the whole group assumes.
     fields.extend(assumes(&group.changes[0].assumes));
     fields
-}
-
-/// Returns the fields that only a diff of samples has.
-fn of_samples(diff: &Diff, names: &[&str]) -> Vec<Field> {
-    if !diff.has_samples {
-        return Vec::new();
-    }
-    let possible = diff.possible.iter().map(|(key, samples)| {
-        record([("key", Value::string(key)), ("hosts", hosts(samples, names))])
-    });
-    vec![flag("samples"), ("possible", list(possible))]
 }
 
 /// Returns `depends_on` for the result of a sample that is in doubt.

@@ -4,7 +4,11 @@ use std::fmt;
 
 use globset::{GlobBuilder, GlobMatcher};
 
-/// A reference or an id in which `*` stands for any characters. A type alone stands for all of its resources.
+use super::text::unquoted;
+
+/// A reference of Puppet, such as `File[/etc/*]`, or an id of HCL, such as `module.web.file.*`.
+///
+/// `*` stands for any characters. A type alone stands for all of its resources.
 #[derive(Clone, Debug)]
 pub struct ResourceGlob {
     written: String,
@@ -21,16 +25,13 @@ impl ResourceGlob {
             Some((ty, rest)) => (ty, rest.strip_suffix(']').unwrap_or(rest)),
             None => (written, "*"),
         };
-        // Code has the title in quotes.
-        let unquoted = ['\'', '"'].iter().find_map(|it| title.strip_prefix(*it)?.strip_suffix(*it));
         Ok(Self {
             written: written.to_owned(),
-            reference: matcher(&format!("{ty}[{}]", unquoted.unwrap_or(title)))?,
+            reference: matcher(&format!("{ty}[{}]", unquoted(title)))?,
             id: matcher(written)?,
         })
     }
 
-    /// The text as it was written.
     pub fn as_str(&self) -> &str {
         &self.written
     }
@@ -60,13 +61,14 @@ impl ResourceGlob {
         self.reference.is_match(reference)
     }
 
-    /// The start of an id stands for all below it: `module.web` for `module.web["a"].file.config`.
+    /// Whether it matches an id, its type or its start. So `module.web` matches `module.web["a"].file.config`.
     pub fn matches_id(&self, ty: &str, id: &str) -> bool {
         let starts = id.match_indices(['.', '[']).map(|(end, _)| &id[..end]);
         starts.chain([id, ty]).any(|name| self.id.is_match(name))
     }
 }
 
+/// Compiles a glob that ignores letter case, and whose only wildcard is `*`.
 fn matcher(text: &str) -> Result<GlobMatcher, String> {
     let literals: Vec<_> = text.split('*').map(globset::escape).collect();
     let mut pattern = literals.join("*");

@@ -11,7 +11,6 @@ use super::{HostId, Location, State};
 pub struct Row {
     /// The hosts, in ascending order.
     pub hosts: Vec<HostId>,
-    /// Their result.
     pub state: State,
     /// Where the value is written, for any of the hosts.
     pub locations: BTreeSet<Location>,

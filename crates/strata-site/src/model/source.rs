@@ -18,7 +18,7 @@ pub fn offset(file: &SourceFile, span: Span) -> usize {
     span.start.saturating_sub(file.base()) as usize
 }
 
-/// Reads a file that is not in the store. A missing file is empty.
+/// Reads and decodes a file, without adding it to a source map. A missing file is empty.
 pub fn read_text(files: &dyn strata_files::Files, path: &str) -> Result<Arc<str>, Diagnostics> {
     let contents = files.read(path, u64::MAX).map_err(io_error)?;
     let bytes = contents.map_or_default(strata_files::Contents::into_vec);

@@ -17,7 +17,7 @@ pub fn is_unknown(value: &Value) -> bool {
     value.as_str().is_some_and(is_placeholder)
 }
 
-/// Writes such parts of a value as a table does.
+/// Replaces each [unknown](is_unknown) part of a value with the text [`UNKNOWN`].
 pub fn with_unknown_parts(value: &Value) -> Value {
     replace_leaves(value, |leaf| is_unknown(leaf).then(|| Value::string(UNKNOWN)))
 }
@@ -49,7 +49,7 @@ impl Cell {
         Self(count.to_string())
     }
 
-    /// Writes the result of a lookup. If it `is_in_doubt`, a mark comes before what Strata has instead.
+    /// Writes the result of a lookup. If it `is_in_doubt`, the cell starts with `(unknown)`.
     pub fn of_result(state: &State, is_in_doubt: bool) -> Self {
         match state {
             State::Value(value) if is_in_doubt && !is_unknown(value) => {

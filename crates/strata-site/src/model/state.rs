@@ -16,20 +16,17 @@ pub enum State {
     Missing,
     /// The value depends on something that Strata cannot run or decrypt.
     Unknown,
-    /// The lookup fails.
     Failed(Arc<Error>),
 }
 
 /// The first error of a lookup.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub struct Error {
-    /// The message code.
     pub code: Code,
     /// One line that says what is wrong.
     pub message: String,
     /// One line that says what to do.
     pub hint: Option<String>,
-    /// Where the error is.
     pub location: Option<Location>,
 }
 
@@ -43,12 +40,10 @@ pub struct Location {
 }
 
 impl State {
-    /// The value, if there is one.
     pub fn value(&self) -> Option<&Value> {
         if let Self::Value(value) = self { Some(value) } else { None }
     }
 
-    /// The error, if the lookup fails.
     pub fn error(&self) -> Option<&Error> {
         if let Self::Failed(error) = self { Some(error) } else { None }
     }
@@ -93,10 +88,8 @@ impl State {
             let file = sources.file_at(address).map(|file| file.base());
             starts.entry(file).or_insert(address);
         }
-        let mut locations = Vec::new();
-        for address in starts.into_values() {
-            locations.extend(Location::at(address, sources));
-        }
+        let mut locations: Vec<_> =
+            starts.into_values().filter_map(|address| Location::at(address, sources)).collect();
         locations.sort_unstable();
         locations
     }

@@ -1,6 +1,11 @@
-//! Makes the invisible characters in a line visible, so that it is safe to print.
+//! Small helpers for text.
 
-/// Drops the line break, and escapes the characters that people could not see, except tabs.
+/// Removes a pair of single or double quotes around a text.
+pub(crate) fn unquoted(text: &str) -> &str {
+    text.strip_circumfix('\'', '\'').or_else(|| text.strip_circumfix('"', '"')).unwrap_or(text)
+}
+
+/// Makes a line safe to print. Drops the line break, and escapes the characters that people could not see, except tabs.
 pub fn visible_line(line: &str) -> String {
     let mut visible = String::with_capacity(line.len());
     for c in line.strip_suffix('\n').unwrap_or(line).chars() {

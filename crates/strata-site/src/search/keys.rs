@@ -1,17 +1,17 @@
-//! Finds root keys by their names, and the lines that read them.
+//! The part of a search that finds root keys by their names, and the lines of code that read them.
 
 use strata_value::written_path::WrittenPath;
 
 use super::{Rank, Words};
 use crate::{AnyFleet, Location};
 
-/// The best keys whose readers are listed.
+/// The most keys whose readers are listed.
 const MAX_READ_KEYS: usize = 100;
 
 /// Returns the matching root keys, best first.
 pub fn find_keys<'f>(fleet: &'f dyn AnyFleet, words: &Words) -> Vec<(Rank, &'f str)> {
     let mut found = words.best(fleet.keys());
-    // The path of a root key may have quotes, or start with `var`.
+    // The text may also be the path of a root key, such as `var.zone` for `zone`. That key comes first.
     if let Ok(path) = WrittenPath::to_one_value(words.text()) {
         let is_meant = |key: &&str| {
             let steps = path.below(key).or_else(|| path.below(&fleet.path_of_key(key)));
@@ -26,7 +26,7 @@ pub fn find_keys<'f>(fleet: &'f dyn AnyFleet, words: &Words) -> Vec<(Rank, &'f s
     found
 }
 
-/// Lists the lines that read the best of some `keys`, or the name that is searched for.
+/// Lists the lines that read the first few `keys`, or that read the searched text itself.
 pub fn find_readers<'k>(
     fleet: &dyn AnyFleet,
     words: &'k Words,

@@ -7,7 +7,6 @@
 /// Matches the names that contain all of some words, in any order and letter case.
 #[derive(Clone, Debug)]
 pub struct Words {
-    /// As it was typed.
     text: String,
     words: Vec<String>,
 }
@@ -29,7 +28,8 @@ impl Words {
     /// Splits a text at spaces, and at `*` for people who know globs.
     pub fn new(text: &str) -> Self {
         let words = text.split(|c: char| c.is_whitespace() || c == '*');
-        let mut words: Vec<_> = words.filter(|it| !it.is_empty()).map(str::to_lowercase).collect();
+        let mut words: Vec<_> =
+            words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect();
         words.sort_unstable();
         words.dedup();
         Self { text: text.trim().to_owned(), words }

@@ -1,4 +1,4 @@
-//! Finds the copies of secrets in a bundle.
+//! Finds the copies of secrets in two bundles that a diff compares. A bundle has the compiled resources of one host.
 //!
 //! A bundle does not say where a value comes from. So a copy is a string that has the text of a marked value or of
 //! a credential, unless it could have that text by chance.

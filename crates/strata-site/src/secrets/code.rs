@@ -17,9 +17,8 @@
 use hashbrown::{HashMap, HashSet};
 
 use super::declarations::{
-    assignments, block_name, has_literal, is_reference, last_name, only_variable,
-    sensitive_parameters, sensitive_variables, unlogged_arguments, variables_in, wrapped_at,
-    wrapped_expressions,
+    assignments, block_name, has_literal, is_reference, last_name, only_variable, sensitive_names,
+    unlogged_arguments, variables_in, wrapped_at, wrapped_expressions,
 };
 use super::statements::{indentation, members, statement_length};
 use super::texts::TextSearch;
@@ -28,12 +27,12 @@ use crate::fleet::listing::{Contents, HIDDEN_COMMENT, line_in};
 use crate::model::records::SENSITIVE;
 use crate::{AnyFleet, Line};
 
-/// A literal that no rule takes for harmless.
+/// Stands in for a value, to ask whether its name makes it secret. No rule takes this literal for harmless.
 const ANY_VALUE: &str = "\"k7-q2\"";
 
 /// What a site declares secret, in the forms that show in a text.
 pub struct CodeSecrets {
-    /// The values.
+    /// The texts of the secret values.
     texts: SecretTexts,
     /// The names that a statement may give such a value, without their class or module.
     names: HashSet<String>,
@@ -64,9 +63,8 @@ impl CodeSecrets {
         let mut names = HashSet::new();
         for text in code {
             let lines: Vec<_> = text.lines().collect();
-            names.extend(sensitive_variables(&lines));
-            names.extend(sensitive_parameters(&lines));
-            // Any file may pass a literal to a name that is wrapped as a whole.
+            names.extend(sensitive_names(&lines));
+            // After `Sensitive($pin)`, a literal for `pin` is a secret in any file.
             let wrapped = wrapped_expressions(&lines);
             names.extend(wrapped.iter().filter_map(|code| only_variable(code)).map(str::to_owned));
         }
@@ -98,8 +96,7 @@ impl CodeSecrets {
 impl<'s> FileSearch<'s> {
     fn new(secrets: &'s CodeSecrets, text: &'s str) -> Self {
         let lines: Vec<_> = text.lines().collect();
-        let mut names = HashSet::from_iter(sensitive_variables(&lines));
-        names.extend(sensitive_parameters(&lines));
+        let mut names = HashSet::from_iter(sensitive_names(&lines));
         for code in wrapped_expressions(&lines) {
             names.extend(variables_in(&code).map(str::to_owned));
         }
@@ -114,15 +111,24 @@ impl<'s> FileSearch<'s> {
         let mut shown: Vec<_> = self.lines.iter().map(|line| (*line).to_owned()).collect();
         let mut is_hidden = vec![false; self.lines.len()];
         let search = TextSearch::new(&self.secrets.texts);
+        // The name of the `variable` or `output` block around the line.
         let mut variable = None;
         for (position, line) in self.lines.iter().enumerate() {
-            variable = block_name(line).or(variable.filter(|_| !line.starts_with('}')));
-            let has_secret = self.starts.contains_key(&position)
+            if line.starts_with('}') {
+                variable = None;
+            }
+            variable = block_name(line).or(variable);
+            let starts_secret = self.starts.contains_key(&position);
+            let has_secret = starts_secret
                 || self.unlogged.contains(&position)
                 || search.finds(line)
                 || self.sets_secret(&self.lines[position..], variable);
-            if !has_secret || is_comment(line) && !self.starts.contains_key(&position) {
-                is_hidden[position] |= has_secret;
+            if !has_secret {
+                continue;
+            }
+            if is_comment(line) && !starts_secret {
+                // `hide_comments` replaces it.
+                is_hidden[position] = true;
                 continue;
             }
             let end = position + statement_length(&self.lines[position..]);
@@ -211,7 +217,7 @@ impl<'s> FileSearch<'s> {
         !passes_reference && self.secrets.guesses.is_in_text(statement)
     }
 
-    /// Comments often keep an old value. In a file with a declared secret, any of them may.
+    /// Hides the comments that may keep an old secret. If the file has a known secret, that is all of them.
     fn hide_comments(&self, is_hidden: &[bool], shown: &mut [String]) {
         let mut start = 0;
         for run in self.lines.chunk_by(|a, b| is_comment(a) == is_comment(b)) {
@@ -234,7 +240,7 @@ impl<'s> FileSearch<'s> {
     }
 }
 
-/// Keeps the name that a line assigns to, if it starts with one.
+/// Turns `pin = 4711` into `pin = (sensitive)`. A line that does not start with a harmless name is hidden as a whole.
 fn without_value(line: &str, search: &TextSearch<'_>) -> String {
     let is_in_name = |c: char| c.is_alphanumeric() || " \t_-.$\"'[]".contains(c);
     let sign = line.find(|c| !is_in_name(c)).filter(|at| line[*at..].starts_with(['=', ':']));

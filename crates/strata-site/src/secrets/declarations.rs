@@ -1,4 +1,7 @@
 //! Reads from the lines of code which names get a value, and which of them the code declares secret.
+//!
+//! [`CodeSecrets`](super::CodeSecrets) uses this on Puppet, HCL and YAML alike, so it searches the text and parses nothing.
+//! A *wrapped* expression is the argument of `Sensitive(…)` or `sensitive(…)`.
 
 use strata_guess::{is_computed, is_harmless};
 
@@ -17,15 +20,17 @@ pub(super) fn assignments(line: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
-/// Whether an expression only says where its value comes from.
+/// Whether an expression cannot itself be a secret: a reference such as `var.pin` or `$pin`, or a harmless literal.
 pub(super) fn is_reference(code: &str) -> bool {
     let code = code.trim_end_matches(',');
     let is_address = ["var.", "local.", "module.", "data.", "each.", "dependency."]
         .iter()
         .any(|start| code.starts_with(start) && !code.contains([' ', '"']));
     // Terraform's types have an underscore, as in `aws_kms_key.main.arn`.
-    let is_attribute = matches!(code.split('.').collect::<Vec<_>>()[..], [kind, _, _] if kind.contains('_'))
-        && code.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "_.".contains(c));
+    let is_in_address = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "_.".contains(c);
+    let steps: Vec<_> = code.split('.').collect();
+    let is_attribute =
+        steps.len() == 3 && steps[0].contains('_') && code.chars().all(is_in_address);
     is_address
         || is_attribute
         || code == "null"
@@ -33,8 +38,9 @@ pub(super) fn is_reference(code: &str) -> bool {
         || is_harmless(code.trim_matches(['"', '\'']))
 }
 
-/// Names the variables of HCL that are `sensitive` or `ephemeral`, and such outputs.
-pub(super) fn sensitive_variables(lines: &[&str]) -> Vec<String> {
+/// Names the variables and outputs of HCL that are `sensitive` or `ephemeral`, and the parameters of Puppet whose
+/// type allows `Sensitive`.
+pub(super) fn sensitive_names(lines: &[&str]) -> Vec<String> {
     let mut names = Vec::new();
     let mut block = None;
     for line in lines {
@@ -48,14 +54,6 @@ pub(super) fn sensitive_variables(lines: &[&str]) -> Vec<String> {
         if line.starts_with('}') {
             block = None;
         }
-    }
-    names
-}
-
-/// Names the parameters of Puppet whose type allows `Sensitive`.
-pub(super) fn sensitive_parameters(lines: &[&str]) -> Vec<String> {
-    let mut names = Vec::new();
-    for line in lines {
         for (at, word) in line.match_indices("Sensitive") {
             let rest = &line[at + word.len()..];
             if !rest.starts_with(['(', '.'])
@@ -78,6 +76,7 @@ pub(super) fn unlogged_arguments(lines: &[&str]) -> Vec<usize> {
         if !line.trim_start().starts_with("- ") {
             continue;
         }
+        // The task is the member of the list that starts here.
         let is_inside = |line: &&&str| {
             let code = line.trim_start();
             code.is_empty()

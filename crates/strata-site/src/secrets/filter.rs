@@ -1,7 +1,12 @@
-//! Hides the values that have no mark, in a finished diff or in the state of a key.
+//! [`Filter`]: hides the secrets that have no mark, in a finished diff or in the state of a key.
 //!
-//! A value is hidden for its [`Place`], because an evaluation has computed it from a secret, or because it has the text
-//! of one. A text with several lines loses only the lines with a secret.
+//! A value is hidden for one of three reasons:
+//!
+//! * Its [`Place`], the names on the way to it, suggests a secret, as `db.password` does. The *judge*, [`Secrets`], decides that.
+//! * An evaluation has used it as a secret, or has computed it from one.
+//! * It has the text of a secret.
+//!
+//! A text with several lines loses only the lines with a secret.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,6 +21,7 @@ use super::{SecretTexts, content, scalar_text};
 use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::model::marks::{hidden_if, redacted};
 use crate::model::records::SENSITIVE;
+use crate::model::text::unquoted;
 use crate::model::{Error, SecretInputs, State};
 
 /// Says which values are secrets.
@@ -24,8 +30,11 @@ pub(crate) struct Filter<'f> {
     pub guesses: Option<&'f Secrets>,
     /// The inputs that code uses as secrets.
     pub inputs: Option<&'f SecretInputs>,
+    /// The lines into which an evaluation has put a secret.
     pub lines: Option<&'f BTreeSet<SecretLine>>,
+    /// The locations of the strings that take a guessed secret from another key.
     pub origins: Option<&'f HashSet<Origin>>,
+    /// Whether root keys are the ids of resources.
     pub has_resources: bool,
     pub search: TextSearch<'f>,
 }
@@ -55,7 +64,9 @@ impl<'f> Filter<'f> {
             self.hide_path(edit);
         }
         let has_secret = |name: &str| self.search.finds_in_name(name);
-        for remainder in diff.remainders.iter_mut().filter(|it| has_secret(&it.subject)) {
+        for remainder in
+            diff.remainders.iter_mut().filter(|remainder| has_secret(&remainder.subject))
+        {
             SENSITIVE.clone_into(&mut remainder.subject);
         }
         for change in diff.changes_mut() {
@@ -71,11 +82,11 @@ impl<'f> Filter<'f> {
         }
     }
 
+    /// Hides the secrets in both sides of an edit. Two texts with a secret become an excerpt of their changed lines.
     fn hide_edit(&self, edit: &mut Edit, place: &Place) {
-        let marked =
-            OldAndNew { old: &edit.old, new: &edit.new }.map(|it| self.marked_state(place, it));
-        let has_secret =
-            marked.iter().any(|state| state.value().is_some_and(Value::contains_marks));
+        let states = OldAndNew { old: &edit.old, new: &edit.new };
+        let marked = states.map(|state| self.marked_state(place, state));
+        let has_secret = marked.iter().any(State::has_secret);
         if has_secret && edit.excerpt.hunks.is_empty() && self.is_judged_by_lines(edit, place) {
             edit.excerpt = edit.texts().map_or_default(Excerpt::of_strings);
             edit.is_excerpt = true;
@@ -87,32 +98,36 @@ impl<'f> Filter<'f> {
             }
         }
         // The other side of a hidden value is often nearly the same, or is the secret that it replaces.
-        let is_hidden = |state: &State| state.value().is_some_and(|it| !it.marks().is_empty());
+        let is_hidden =
+            |state: &State| state.value().is_some_and(|value| !value.marks().is_empty());
         let hides_both = edit.kind == diff::Kind::Changed && marked.iter().any(is_hidden);
         let shown = marked.map(|state| state.map(|value| redacted(&hidden_if(hides_both, value))));
         edit.old = shown.old;
         edit.new = shown.new;
     }
 
-    /// Whether an edit has two texts, of which neither is a secret as a whole. In JSON, one line may name the next.
+    /// Whether it is enough to hide single lines of a changed text.
+    ///
+    /// It is not if the text is a secret as a whole, or if it is JSON, where a key and its value may be on two lines.
     fn is_judged_by_lines(&self, edit: &Edit, place: &Place) -> bool {
-        let is_whole = |text: &str| text.starts_with(['[', '{']) && json::parse(text).is_ok();
+        let is_json = |text: &str| text.starts_with(['[', '{']) && json::parse(text).is_ok();
         let has_several_lines = |text: &str| text.trim_end().contains('\n');
         edit.kind == diff::Kind::Changed
             && !place.is_suspect()
             && !self.inputs.is_some_and(|inputs| inputs.has_place(&place.path))
             && edit.texts().is_some_and(|texts| {
-                texts.into_iter().any(has_several_lines) && !texts.into_iter().any(is_whole)
+                texts.into_iter().any(has_several_lines) && !texts.into_iter().any(is_json)
             })
     }
 
+    /// Cuts each line where its secret starts. A line with a copy of a secret at no known offset is hidden whole.
     fn hide_lines(&self, excerpt: &mut Excerpt, place: &Place) {
         excerpt.hide(|line| self.search.finds(line) && self.secret_start(place, line).is_none());
         let judge = self.guesses.map(|judge| LineJudge::new(judge, place));
         excerpt.cut(judge.as_ref(), |line| self.secret_start(place, line));
     }
 
-    /// Locates the first secret that an evaluation has put into a line.
+    /// Returns the offset of the first secret that an evaluation has put into a line, under any name of the place.
     fn secret_start(&self, place: &Place, line: &str) -> Option<usize> {
         // A diff may have replaced other parts of the line, such as the name of the host.
         let is_altered = ["%{", "{{", SENSITIVE].iter().any(|token| line.contains(token));
@@ -203,8 +218,10 @@ impl<'f> Filter<'f> {
             let mut members = Vec::new();
             for (at, member) in list.iter().enumerate() {
                 let before = list[..at].last();
-                let below =
-                    self.guesses.map_or_else(|| place.member(), |it| it.of_member(place, before));
+                let below = match self.guesses {
+                    Some(judge) => judge.of_member(place, before),
+                    None => place.member(),
+                };
                 members.push(self.marked(&below, member));
             }
             return Value::list(members).at(value.origin());
@@ -222,6 +239,7 @@ impl<'f> Filter<'f> {
             return true;
         }
         let Some(text) = scalar_text(leaf) else { return place.hides(leaf) };
+        // The value of a setting such as `user` is a name, which may equal a weak password by chance.
         let is_name = describes_setting(place.path.rsplit('.').next().unwrap_or_default());
         place.hides(leaf)
             || self.origins.is_some_and(|origins| origins.contains(&leaf.origin()))
@@ -272,6 +290,7 @@ fn of_resource(guesses: Option<&Secrets>, id: &str) -> Place {
     judge.of_resource(id, title)
 }
 
+/// Follows the steps of a path from a place.
 fn below_all<'n>(
     guesses: Option<&Secrets>,
     start: Place,
@@ -287,9 +306,4 @@ fn below_all<'n>(
         };
     }
     place
-}
-
-fn unquoted(step: &str) -> &str {
-    let inside = |quote| step.strip_prefix(quote)?.strip_suffix(quote);
-    inside('\'').or_else(|| inside('"')).unwrap_or(step)
 }

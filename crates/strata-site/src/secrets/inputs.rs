@@ -69,6 +69,7 @@ struct Candidate<'c> {
 }
 
 impl Concealed {
+    /// Adds the strings and numbers in a value. `has_known_secret` tells which parts contain a declared secret.
     pub fn add(&mut self, value: &Value, has_known_secret: impl Fn(&Value) -> bool) {
         for (_, part) in value.leaves() {
             let has_known_secret = has_known_secret(part);
@@ -112,12 +113,8 @@ impl Concealed {
         for secret in secrets {
             let candidates = secret.candidates(&leaves, &written_at);
             // An argument in code may itself be computed from the data, so it does not end the search.
-            let mut best = None;
-            for candidate in &candidates {
-                if candidate.input.key.is_some() {
-                    best = best.max(Some(candidate.evidence));
-                }
-            }
+            let of_data = candidates.iter().filter(|candidate| candidate.input.key.is_some());
+            let best = of_data.map(|candidate| candidate.evidence).max();
             let is_one_line = !secret.text.contains('\n');
             if best.is_none() && is_one_line && !secret.has_known_secret {
                 found.literals.insert(secret.text.clone());
@@ -165,11 +162,8 @@ fn leaves_inside<'i>(
             if let Some(text) = scalar_text(leaf)
                 && is_in_any(&text)
             {
-                leaves.entry(text).or_default().push(InputLeaf {
-                    key,
-                    path,
-                    origin: leaf.origin(),
-                });
+                let input = InputLeaf { key, path, origin: leaf.origin() };
+                leaves.entry(text).or_default().push(input);
             }
         }
     }
@@ -181,7 +175,9 @@ fn contains(text: &str, part: &str) -> bool {
     memchr::memmem::find(text.as_bytes(), part.as_bytes()).is_some()
 }
 
-/// The pairs of neighbouring bytes in a text, by their low bits. Testing a few is faster than starting a search.
+/// A quick test of whether a text may contain another: it must have each pair of neighbouring bytes of that one.
+///
+/// Bit `second` of item `first` stands for a pair, by the low six bits of its bytes.
 struct BytePairs([u64; 64]);
 
 impl BytePairs {
@@ -228,7 +224,7 @@ impl ConcealedLeaf {
         self.text == text || !self.has_known_secret && contains(&self.text, text)
     }
 
-    /// The secret must be one that [may come from](Self::may_come_from) the text.
+    /// Rates an input with this text and origin as the source. The caller has checked [`Self::may_come_from`].
     fn evidence(
         &self,
         text: &str,
@@ -284,7 +280,7 @@ impl SecretInputs {
         texts
     }
 
-    /// Lists the texts that are hidden inside any content.
+    /// Lists the texts that are rare enough to be hidden wherever they appear.
     pub fn distinctive_texts(&self) -> Vec<&str> {
         let texts = self.origins.keys().chain(&self.literals);
         texts.map(String::as_str).filter(|text| is_distinctive(text)).collect()
@@ -327,10 +323,8 @@ impl SecretInputs {
         if let Some((start, rest)) = place.split_once("%{")
             && let Some((_, end)) = rest.rsplit_once('}')
         {
-            return self
-                .places
-                .iter()
-                .any(|known| known.starts_with(start) && known.ends_with(end));
+            let fits = |known: &String| known.starts_with(start) && known.ends_with(end);
+            return self.places.iter().any(fits);
         }
         self.places.contains(&place)
     }
@@ -344,16 +338,9 @@ pub(crate) fn place_of(key: &str, path: &Path) -> String {
             names.extend(name.as_str());
         }
     }
-    let mut parts = Vec::new();
-    for name in names {
-        for part in name.split(['.', '\'', '"']) {
-            let is_position = part.bytes().all(|byte| byte.is_ascii_digit());
-            if !is_position {
-                parts.push(part);
-            }
-        }
-    }
-    parts.join(".")
+    let is_position = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
+    let parts = names.iter().flat_map(|name| name.split(['.', '\'', '"']));
+    parts.filter(|part| !is_position(part)).collect::<Vec<_>>().join(".")
 }
 
 /// Returns the text of a string or a whole number. Nothing else can be a password.

@@ -1,4 +1,6 @@
-//! Shows the shape of a data file, without any value.
+//! Shows the shape of a data file without any value, for the diff that `lint` prints of its fixes.
+//!
+//! `db: {pin: 4711}` becomes `db: …`.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -49,11 +51,8 @@ fn mask(text: &str, out: &mut String) {
         if matches!(content.trim_end(), "" | ":" | "-" | "---" | "{" | "}" | "{}") {
             out.push_str(line);
         } else {
-            out.extend([
-                &line[..line.len() - hidden.len()],
-                "…",
-                if line.ends_with('\n') { "\n" } else { "" },
-            ]);
+            let line_break = if line.ends_with('\n') { "\n" } else { "" };
+            out.extend([&line[..line.len() - hidden.len()], "…", line_break]);
         }
     }
 }

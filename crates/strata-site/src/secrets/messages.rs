@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Span};
 use super::texts::MIN_CONTAINED_BYTES;
 use crate::model::records::SENSITIVE;
 
-/// Replaces each of the secrets that is too long to be there by chance.
+/// Replaces the lines of the `secrets` in a text. A short line may be there by chance, and stays.
 pub fn without_texts(text: &str, secrets: &[String]) -> String {
     let mut found = Vec::new();
     for secret in secrets {
@@ -39,10 +39,8 @@ pub fn hide_in_message(message: &mut Diagnostic, secrets: &[String]) {
 pub fn without_values(error: Diagnostic) -> Diagnostic {
     let at = error.primary.as_ref().map_or(Span::NONE, |label| label.span);
     if matches!(error.code, "hcl-unsupported-attribute" | "hcl-unknown-function") {
-        return Diagnostic {
-            hint: error.hint,
-            ..Diagnostic::error(error.code, error.message).at(at, "")
-        };
+        let bare = Diagnostic::error(error.code, error.message).at(at, "");
+        return Diagnostic { hint: error.hint, ..bare };
     }
     Diagnostic::error(error.code, format!("the evaluation fails with `{}`", error.code))
         .at(at, "")

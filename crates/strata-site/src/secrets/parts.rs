@@ -1,4 +1,7 @@
-//! Tells which inputs of a secret text may be the secret. A wrapped file has a password, but also a port and a host.
+//! Tells which inputs of a secret text may be the secret itself.
+//!
+//! Code such as `Sensitive("${user}:${pin}@${host}")` makes a whole text secret. A diff must hide `pin` wherever it is
+//! written, but should still show `user` and `host`. The more inputs a text has, the more one must look like a password.
 
 use strata_guess::{describes_setting, is_address, is_harmless};
 use strata_lookup::Segment;

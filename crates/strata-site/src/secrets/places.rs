@@ -1,11 +1,14 @@
-//! The places that make a value a used secret, in Puppet and in Terraform.
+//! The attributes of Puppet and the arguments of Terraform that make their value a secret, such as a user's `password`.
 //!
-//! Those of a layered project are in `strata_manifest::credentials`, because bundles need them too.
+//! The list for layered projects is in `strata_manifest::credentials`, because bundles need them too.
 
 use base64ct::{Base64, Encoding as _};
-use strata_value::{Key, Value};
+use strata_codec::Limits;
+use strata_codec::yaml::{self, Flavor};
+use strata_diagnostics::SourceFile;
+use strata_lookup::facts::string_at;
+use strata_value::{Map, Value, json};
 
-use super::documents::data_in;
 use super::kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
 use crate::model::marks::replace_leaves;
 
@@ -19,14 +22,9 @@ pub const CONTENTS: [&str; 8] =
 
 /// Whether common providers take an argument as a secret, although it has a name such as `value`.
 ///
-/// `above` has the type of the resource and of the blocks around the argument. `string_of` returns another argument beside it.
-pub fn is_secret_of_provider<T: AsRef<str>>(
-    above: &[&str],
-    name: &str,
-    string_of: impl Fn(&str) -> Option<T>,
-) -> bool {
-    let has =
-        |other: &str, wanted: &str| string_of(other).is_some_and(|value| value.as_ref() == wanted);
+/// `above` has the type of the resource and of the blocks around the argument. `arguments` are those of its block.
+fn is_secret_of_provider(above: &[&str], name: &str, arguments: &Map) -> bool {
+    let has = |other, wanted| string_at(arguments, other) == Some(wanted);
     match name {
         "value" => {
             above.contains(&"set_sensitive")
@@ -58,8 +56,11 @@ pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
         if !has_kubernetes_data(yaml) {
             continue;
         }
-        for document in yaml.split("\n---").filter_map(data_in) {
-            secrets.extend(secrets_of_manifests(&document).cloned());
+        for document in yaml.split("\n---").filter_map(parse_document) {
+            // A document is one manifest of Kubernetes, or a list of them.
+            for manifest in with_members(&document) {
+                secrets.extend(secrets_below(&[], manifest).into_iter().cloned());
+            }
         }
         // A manifest with an unknown part may not parse.
         for line in lines_of_kubernetes_secrets(yaml) {
@@ -70,10 +71,18 @@ pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
     secrets
 }
 
-/// Lists the secrets in a document, which is one manifest of Kubernetes or a list of them.
-pub(super) fn secrets_of_manifests(document: &Value) -> impl Iterator<Item = &Value> {
-    let manifests = document.as_seq().into_iter().flatten().chain([document]);
-    manifests.flat_map(|manifest| secrets_below(&[], manifest))
+/// Parses JSON, or YAML with a single document.
+fn parse_document(text: &str) -> Option<Value> {
+    json::parse(text).ok().or_else(|| {
+        let file = SourceFile::without_place("", text.into());
+        let document = yaml::read(&file, Flavor::Cty, &Limits::default()).ok()?;
+        (document.documents == 1).then_some(document.value)
+    })
+}
+
+/// Lists the members of a value that is a list, and then the value itself.
+fn with_members(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_seq().into_iter().flatten().chain([value])
 }
 
 fn from_base64(word: &str) -> Option<Value> {
@@ -83,14 +92,13 @@ fn from_base64(word: &str) -> Option<Value> {
 
 fn secrets_below<'v>(above: &[&str], block: &'v Value) -> Vec<&'v Value> {
     let Some(arguments) = block.as_map() else { return Vec::new() };
-    let string_of = |name: &str| arguments.get(Key::new(name))?.as_str();
     let mut secrets = Vec::new();
     for argument in arguments {
         let name = argument.key.as_str().unwrap_or_default();
-        if is_secret_of_provider(above, name, string_of) {
+        if is_secret_of_provider(above, name, arguments) {
             secrets.push(&argument.value);
         }
-        for inner in argument.value.as_seq().into_iter().flatten().chain([&argument.value]) {
+        for inner in with_members(&argument.value) {
             secrets.extend(secrets_below(&[name], inner));
         }
     }

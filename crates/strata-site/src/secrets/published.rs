@@ -25,8 +25,9 @@ use crate::diff::Diff;
 /// Prepares an output for publishing. Add all that the command has read, and then call [`Self::hide`].
 ///
 /// It holds secrets in plain text, so it has no `Debug`.
+#[derive(Default)]
 pub struct PublishingFilter {
-    /// Without a judge, it hides only the copies of declared and used secrets.
+    /// Guesses secrets by their names and forms. Without it, the filter hides only the copies of declared and used secrets.
     pub guesses: Option<Secrets>,
     pub texts: SecretTexts,
     /// The locations of the strings that take a guessed secret from another key.
@@ -39,13 +40,7 @@ pub struct PublishingFilter {
 impl PublishingFilter {
     /// Starts a filter that knows no secret yet.
     pub fn new(guesses: Option<&Secrets>) -> Self {
-        Self {
-            guesses: guesses.cloned(),
-            texts: SecretTexts::default(),
-            origins: HashSet::new(),
-            has_resources: false,
-            lines: BTreeSet::new(),
-        }
+        Self { guesses: guesses.cloned(), ..Self::default() }
     }
 
     /// Collects the secret texts in the value of a root key or of a variable.
@@ -64,7 +59,7 @@ impl PublishingFilter {
         }
     }
 
-    /// Hides a line under its own name only.
+    /// Hides a line only in the variable or the attribute that it names. Copies of its secret elsewhere stay.
     pub fn add_line(&mut self, line: SecretLine) {
         self.lines.insert(line);
     }
@@ -100,7 +95,9 @@ impl PublishingFilter {
         }
     }
 
-    /// Collects the secrets that only the edits have, such as `orchid77` in `--password orchid77`. Its key may have any name.
+    /// Collects the guessed secrets in the changed values, so that their copies are hidden too.
+    ///
+    /// A secret may also be a part of a value with any name, as `orchid77` is in `--password orchid77`.
     fn add_shown_secrets(&mut self, diff: &mut Diff) {
         let Self { guesses: Some(judge), texts, has_resources, .. } = self else { return };
         for edit in diff.edits_mut() {

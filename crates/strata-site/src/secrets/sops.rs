@@ -19,7 +19,7 @@ use strata_lookup::Segment;
 use strata_settings::shared;
 use strata_value::{Key, Map, Marks, Step, Value};
 
-use crate::model::marks::replace_leaves;
+use crate::model::marks::{map_members, replace_leaves};
 
 /// The keys that `sops` encrypts in a site, as a tree of their names.
 #[derive(Clone, Debug, Default)]
@@ -107,20 +107,18 @@ impl EncryptedKeys {
         if self.is_encrypted {
             return replace_leaves(value, mark_leaf);
         }
-        let marked = if let Some(map) = value.as_map() {
-            Value::map(map.map_values(|_, entry| match self.members.get(&entry.key.to_string()) {
-                Some(member) => member.mark_here(&entry.value),
-                None => entry.value.clone(),
-            }))
-        } else if let Some(list) = value.as_seq() {
-            Value::list(list.iter().map(|member| self.mark_here(member)).collect::<Vec<_>>())
-        } else if value.as_str().is_some() {
+        if value.as_str().is_some() {
             // A string in place of the map may have its members, as JSON does.
-            value.clone().marked(Marks::SENSITIVE)
-        } else {
-            return value.clone();
+            return value.clone().marked(Marks::SENSITIVE);
+        }
+        let Some(map) = value.as_map() else {
+            return map_members(value, |member| self.mark_here(member));
         };
-        marked.at(value.origin())
+        let marked = map.map_values(|_, entry| match self.members.get(&entry.key.to_string()) {
+            Some(member) => member.mark_here(&entry.value),
+            None => entry.value.clone(),
+        });
+        Value::map(marked).at(value.origin())
     }
 }
 

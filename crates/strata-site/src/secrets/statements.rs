@@ -8,6 +8,7 @@
 pub(super) fn statement_length(lines: &[&str]) -> usize {
     let outer_indent = indent(lines[0]);
     let mut open_brackets = 0_usize;
+    // The text that closes the open string or heredoc.
     let mut awaited: Option<&str> = None;
     for (position, line) in lines.iter().enumerate() {
         if let Some(end) = awaited {
@@ -59,7 +60,9 @@ pub(super) fn members(line: &str) -> Option<Vec<(&str, &str)>> {
     Some(parts)
 }
 
-/// A member of a YAML list may have the indentation of its key, and the further keys of that member are no part of its first.
+/// Returns the width of a line's indentation. The `- ` of a YAML list counts as indentation.
+///
+/// So `- b` belongs to the statement `a:` above it, and `  c: 2` does not belong to `- b: 1`.
 pub(super) fn indent(line: &str) -> usize {
     let code = line.trim_start();
     line.len() - code.len() + if code.starts_with("- ") { 2 } else { 0 }

@@ -22,15 +22,16 @@ const MAX_START_BYTES: usize = 128;
 /// The texts that are hidden wherever they appear. They are in plain text, so it has no `Debug`.
 #[derive(Clone, Default)]
 pub struct SecretTexts {
+    /// The texts that count wherever they appear, even in a key or a title.
     certain: HashSet<String>,
-    /// These may be names.
+    /// The texts that may be names, such as `shop-backend`. They count only as a whole word in a value.
     doubtful: HashSet<String>,
     /// The declared secrets that are words. Only a publication hides their copies, because those may be a coincidence.
     words: HashSet<String>,
 }
 
 impl SecretTexts {
-    /// Adds the marked parts of a named value, and those that a judge guesses.
+    /// Adds the marked parts of a named value, and with `guesses` the parts whose names suggest a secret.
     pub fn add_named(&mut self, guesses: Option<&Secrets>, name: &str, value: &Value) {
         // The names in there are those of other keys, and `convert_to: Sensitive` is not a password.
         if name == "lookup_options" {
@@ -72,6 +73,7 @@ impl SecretTexts {
         }
     }
 
+    /// Adds a text that may be a secret. The rarer it is, the more of its copies are hidden.
     pub fn add_guessed(&mut self, text: &str) {
         match Rarity::of(text) {
             Rarity::Common => {}
@@ -121,7 +123,7 @@ pub(crate) struct TextSearch<'t> {
     texts: &'t SecretTexts,
     /// The texts that are long enough to count inside other texts too.
     searched: Vec<&'t str>,
-    /// Finds the starts of the `searched` ones. `None` if there are too many. Then every text counts as hidden.
+    /// Finds the first bytes of each `searched` text. `None` if there are too many. Then every text counts as hidden.
     starts: Option<AhoCorasick>,
 }
 
@@ -150,7 +152,7 @@ impl<'t> TextSearch<'t> {
         self.finds_with(text, true)
     }
 
-    /// Like [`Self::finds`], for a key, a title or a message. Those have names, so a secret that may be one does not count.
+    /// Like [`Self::finds`], for a key, a title or a message. These contain names, so a doubtful text does not count.
     pub(crate) fn finds_in_name(&self, text: &str) -> bool {
         self.finds_with(text, false)
     }

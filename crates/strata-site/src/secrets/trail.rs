@@ -6,11 +6,12 @@ use strata_value::{SecretTrail, Value};
 
 use super::scalar_text;
 
-/// Follows the guesses of a judge, and each value that equals a marked leaf of `known`.
+/// Returns a trail that takes as secrets the `guesses`, and each string or number that equals a marked one in `known`.
 pub fn trail_of(guesses: Option<&Secrets>, known: &[Value]) -> SecretTrail {
     let guesses = guesses.cloned();
     let mut texts = HashSet::new();
-    for (_, part) in known.iter().flat_map(Value::leaves).filter(|(_, it)| it.contains_marks()) {
+    for (_, part) in known.iter().flat_map(Value::leaves).filter(|(_, part)| part.contains_marks())
+    {
         for (_, leaf) in part.unmark_deep().0.leaves() {
             texts.extend(scalar_text(leaf).map(String::from));
         }

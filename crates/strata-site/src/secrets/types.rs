@@ -1,4 +1,4 @@
-//! Takes the values out of the text of a Puppet type, since one of them may be a secret.
+//! Takes the values out of a Puppet type that an editor shows, since one of them may be a secret.
 
 /// Turns `Variant[Enum['a', 'b'], Boolean]` into `Variant[Enum[…], Boolean]`, and does the same for `Pattern`.
 pub fn without_values(ty: &str) -> String {

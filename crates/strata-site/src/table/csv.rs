@@ -1,4 +1,4 @@
-//! Writes tables as CSV (RFC 4180).
+//! Writes [tables of values](ValueTable) as one CSV file, with a row for each path and a column for each group of hosts.
 
 use std::io::{self, Write};
 
@@ -25,7 +25,8 @@ struct Placement<'t> {
 impl ValueTable {
     /// Writes some tables as one. Each comes with the names of all hosts of its fleet.
     ///
-    /// If there are several, `shop:live` and `mail:live` share the column `live`, and a first column has the `table`.
+    /// With several tables, the hosts `shop:live` and `mail:live` share the column `live`. A first column, `table`,
+    /// then says whether a row is for `shop` or for `mail`.
     pub fn write_csv(
         tables: &[(&Self, &[&str])],
         is_wanted: impl Fn(&TableRow) -> bool,
@@ -52,9 +53,8 @@ impl ValueTable {
         for ((table, _), placement) in tables.iter().zip(&placements) {
             for row in table.rows.iter().filter(|row| is_wanted(row)) {
                 let mut cells = vec![Cell::default(); headings.texts.len()];
-                for (cell, positions) in
-                    table.cells_by_column(row).into_iter().zip(&placement.columns)
-                {
+                let own_cells = table.cells_by_column(row);
+                for (cell, positions) in own_cells.into_iter().zip(&placement.columns) {
                     for position in positions {
                         cells[*position] = Cell::of_result(&cell.state, cell.is_in_doubt);
                     }
@@ -76,7 +76,8 @@ impl ValueTable {
 }
 
 impl Headings {
-    /// With a `title`, each host has a column that other tables may use too. Otherwise the table has its own.
+    /// Adds the headings of a table. With a `title`, each host gets a column that other tables may share.
+    /// Without one, each column of the table gets a new heading with the names of its hosts.
     fn place<'t>(
         &mut self,
         table: &ValueTable,

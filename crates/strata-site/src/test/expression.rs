@@ -1,4 +1,4 @@
-//! The conditions in `where` and `assert`.
+//! Compiles and evaluates the conditions in the `where` and `assert` of a test. They are written in Expr.
 //!
 //! A condition is evaluated once for all hosts that agree on the facts and the keys that it names.
 //! `facts.role != "web" or lookup("port") == 443` reads one fact and one key. With three roles, and one
@@ -55,7 +55,7 @@ struct Variable {
 /// The hosts as conditions see them.
 pub(super) struct Subjects<'f> {
     pub fleet: &'f dyn AnyFleet,
-    /// They are empty for a host whose facts cannot be read.
+    /// For each host, its `facts`, `trusted`, `name` and `environment`. Empty if its facts cannot be read.
     variables: Vec<Map>,
     /// Whether any host has an environment.
     has_environment: bool,
@@ -95,20 +95,16 @@ impl Expression {
         location: Location,
         dialect: Dialect,
     ) -> Result<Self, ExprError> {
-        let names = Condition::names().function(Signature {
-            name: LOOKUP.to_owned(),
-            parameters: vec![Type::String, Type::Any],
-            required: 1,
+        let signature = |name: &str, parameters, required| Signature {
+            name: name.to_owned(),
+            parameters,
+            required,
             variadic: false,
             result: Type::Any,
-        });
-        let names = names.function(Signature {
-            name: RESOURCES.to_owned(),
-            parameters: vec![Type::String],
-            required: 0,
-            variadic: false,
-            result: Type::Any,
-        });
+        };
+        let names = Condition::names()
+            .function(signature(LOOKUP, vec![Type::String, Type::Any], 1))
+            .function(signature(RESOURCES, vec![Type::String], 0));
         let condition =
             Condition::new(text, &names).map_err(|error| without_literal(error, text))?;
         let mut variables = Vec::new();
@@ -150,7 +146,7 @@ impl Expression {
             hosts.iter().map(|host| vec![*host]).collect()
         } else {
             let variables = self.variables.iter().map(|variable| subjects.column(*variable));
-            by_columns(hosts, variables.chain(questions.iter().map(|it| it.column())))
+            by_columns(hosts, variables.chain(questions.iter().map(|question| question.column())))
         };
         let mut results = Vec::new();
         for group in groups {
@@ -165,6 +161,7 @@ impl Expression {
         self.keys.iter().map(|key| subjects.fleet.ask_typed(key)).collect()
     }
 
+    /// Evaluates it for one host. `questions` come from [`Self::questions`].
     pub(super) fn evaluate_for<'e>(
         &'e self,
         subjects: &'e Subjects<'e>,
@@ -172,15 +169,8 @@ impl Expression {
         host: HostId,
         resources: Resources<'e>,
     ) -> Truth {
-        Evaluation {
-            expression: self,
-            subjects,
-            questions,
-            host,
-            resources,
-            lookups: RefCell::default(),
-        }
-        .run()
+        let lookups = RefCell::default();
+        Evaluation { expression: self, subjects, questions, host, resources, lookups }.run()
     }
 }
 
@@ -198,6 +188,7 @@ impl<'f> Subjects<'f> {
             if !host.is_sample() {
                 return variables(host, environment, &paths).unwrap_or_default();
             }
+            // A sample gets the facts that it knows.
             let mut known = paths.clone();
             known.retain(|path| host.along(std::slice::from_ref(path)).is_ok());
             variables(host, environment, &known).unwrap_or_default()
@@ -229,14 +220,10 @@ impl Evaluation<'_> {
         if is_unreadable && (self.expression.is_dynamic || !self.expression.variables.is_empty()) {
             return Truth::Unknown;
         }
-        if !self
-            .expression
-            .condition
-            .is_decided_for(&self.subjects.fleet.hosts()[self.host as usize])
-        {
+        let condition = &self.expression.condition;
+        if !condition.is_decided_for(&self.subjects.fleet.hosts()[self.host as usize]) {
             return Truth::Unknown;
         }
-        let condition = &self.expression.condition;
         let result = if condition.reads_environment && !self.subjects.has_environment {
             Err(condition.no_environment(self.subjects.fleet.about().noun))
         } else {
@@ -252,8 +239,12 @@ impl Evaluation<'_> {
             return Truth::Unknown;
         }
         // A condition on a secret may quote it, even in a branch that did not run.
-        let reads_secret = lookups.iter().any(|it| it.is_secret || it.state.has_secret())
-            || self.questions.iter().any(|it| it.is_secret() || it.state(self.host).has_secret());
+        let reads_secret =
+            lookups.iter().any(|lookup| lookup.is_secret || lookup.state.has_secret())
+                || self
+                    .questions
+                    .iter()
+                    .any(|key| key.is_secret() || key.state(self.host).has_secret());
         let is_hidden = reads_secret || content::is_secret(&self.expression.text);
         let text = if is_hidden { None } else { Some(self.expression.text.clone()) };
 
@@ -269,16 +260,13 @@ impl Evaluation<'_> {
         let mut observed = Vec::new();
         for Lookup { key, state, .. } in lookups {
             let locations = state.locations(sources);
-            observed.push(Observed {
-                is_resource: false,
-                key,
-                state: state.map(redacted),
-                locations,
-            });
+            let state = state.map(redacted);
+            observed.push(Observed { key, state, locations, is_resource: false });
         }
         Truth::Fails(Problem::Condition { text, error, lookups: observed, resources: Vec::new() })
     }
 
+    /// Answers a call of `lookup`, and records it.
     fn look_up(&self, key: &Value, default: Option<&Value>) -> Result<Value, String> {
         let text = key.as_str().ok_or("the key must be a string that is not secret")?;
         let known = self.expression.keys.iter().position(|key| key.as_str() == text);

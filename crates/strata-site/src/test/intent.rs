@@ -1,4 +1,6 @@
 //! Tells a malformed file of tests from a fixture, or from the tests of another tool.
+//!
+//! `strata test` asks this about a file that it has found but cannot read as tests, to choose between an error and a note.
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
@@ -27,12 +29,13 @@ fn has_test(list: &Value) -> bool {
     items.iter().filter_map(Value::as_map).any(is_test)
 }
 
+/// Whether a value is a test in a map from names to tests.
 fn is_named_test(value: &Value) -> bool {
     let expectations = value.as_map().and_then(|map| map.get(Key::new("expect")));
     expectations.and_then(Value::as_map).is_some()
 }
 
-/// Whether a map has at least as many checks as foreign keys. A misspelled check counts only without foreign keys.
+/// Whether a map looks like a test: at least half of its keys are checks, or it has misspelled checks and nothing foreign.
 fn is_test(map: &Map) -> bool {
     let has_name = map.get(Key::new("name")).is_some();
     let mut checks = 0;
@@ -56,6 +59,7 @@ fn is_test(map: &Map) -> bool {
     checks > 0 && checks >= foreign || misspelled > 0 && foreign == 0
 }
 
+/// Whether a key names a resource, as `File[/a]` and `file.a` do.
 fn has_reference(resources: &Map) -> bool {
     resources.iter().any(|entry| entry.key.to_string().contains(['[', '.']))
 }

@@ -105,7 +105,6 @@ pub enum Problem {
 pub struct Observed {
     /// The key, with any steps into its value.
     pub key: String,
-    /// The result of the lookup.
     pub state: State,
     /// Where the value is written.
     pub locations: Vec<Location>,
@@ -126,8 +125,12 @@ impl Check {
 impl Verdict {
     /// Whether the site has none of the test's hosts, or no host has one of its resources. So it may be for another site.
     pub fn misses_the_site(&self) -> bool {
-        let lacks_resource = |(problem, hosts): &(Problem, Vec<HostId>)| matches!(problem, Problem::Value { actual, .. } if actual.is_resource && actual.state == State::Missing && hosts.len() == self.hosts);
-        self.hosts == 0 || self.failures.iter().flat_map(|it| &it.problems).any(lacks_resource)
+        let lacks_resource = |(problem, hosts): &(Problem, Vec<HostId>)| {
+            let Problem::Value { actual, .. } = problem else { return false };
+            actual.is_resource && actual.state == State::Missing && hosts.len() == self.hosts
+        };
+        self.hosts == 0
+            || self.failures.iter().flat_map(|failure| &failure.problems).any(lacks_resource)
     }
 }
 
@@ -143,7 +146,10 @@ impl Test {
     /// Lists the paths into `facts` that its conditions read. An empty one stands for all facts.
     pub fn fact_paths(&self) -> impl Iterator<Item = &Vec<strata_value::Key>> {
         let assertions = self.checks.iter().filter_map(Check::assertion);
-        self.condition.iter().chain(assertions).flat_map(|it| &it.condition.fact_paths)
+        self.condition
+            .iter()
+            .chain(assertions)
+            .flat_map(|expression| &expression.condition.fact_paths)
     }
 
     /// The errors that only say that the test is for another kind of site, such as one with classes.
@@ -151,14 +157,16 @@ impl Test {
         &self.misfits
     }
 
-    /// Counts the keys and the facts that the test needs and a fleet has. Returns `None` if it needs none.
+    /// Counts how many of the keys and facts that the test needs are in a fleet. Returns `None` if it needs none.
+    ///
+    /// In a repository with several sites, the test runs for those with the highest count.
     pub fn needs_met_by(&self, fleet: &dyn AnyFleet) -> Option<usize> {
         let mut met = Vec::new();
         for check in &self.checks {
             match check {
                 Check::Value { key, expected: Some(_), .. } => met.push(fleet.has_root_of(key)),
-                Check::Assertion(it) => {
-                    met.extend(it.keys.iter().map(|key| fleet.has_root_of(key)));
+                Check::Assertion(assertion) => {
+                    met.extend(assertion.keys.iter().map(|key| fleet.has_root_of(key)));
                 }
                 Check::Value { .. } | Check::Catalog(..) => {}
             }
@@ -169,7 +177,6 @@ impl Test {
         (!met.is_empty()).then(|| met.into_iter().filter(|is_met| *is_met).count())
     }
 
-    /// The test's `name`.
     pub fn name(&self) -> &str {
         &self.name
     }

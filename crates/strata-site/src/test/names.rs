@@ -1,4 +1,4 @@
-//! Finds the misspelled types and attributes in a test. They match nothing, so most checks would hold.
+//! Finds the misspelled types and attributes in a test. A name such as `Flie` matches nothing, so most checks on it would hold.
 
 use strata_diagnostics::{did_you_mean, one_line};
 use strata_value::Key;
@@ -54,13 +54,12 @@ fn unknown_attribute(ty: Option<&str>, name: Key, catalog: &dyn TestedCatalog) -
     Some(problem(ty, message, text, known))
 }
 
-/// Shows only the type, because the whole condition may quote a secret.
+/// Reports an unknown `name`. It shows only the type, because the whole condition may quote a secret.
 fn problem(ty: Option<&str>, message: String, name: &str, known: Vec<&str>) -> Problem {
     let help = did_you_mean(name, known).map(|meant| format!("did you mean `{meant}`?"));
+    let argument = ty.map_or_default(|ty| format!("{ty:?}"));
     Problem::Condition {
-        text: Some(
-            ty.map_or_else(|| format!("{RESOURCES}()"), |ty| format!("{RESOURCES}({ty:?})")),
-        ),
+        text: Some(format!("{RESOURCES}({argument})")),
         error: Some((message, help)),
         lookups: Vec::new(),
         resources: Vec::new(),

@@ -1,4 +1,4 @@
-//! The values that a test cannot see. It can tell only that an encrypted one exists.
+//! The values that a test cannot see: unknown ones, and ciphertext. A check that depends on one is left undecided.
 
 use strata_lookup::DECRYPTED;
 use strata_value::{Type, Value};

@@ -17,6 +17,7 @@ use crate::HostId;
 /// The result of each call of `resources`, by its argument.
 type Calls = BTreeMap<Option<String>, Rc<FoundResources>>;
 
+/// Checks an assertion against the catalog of a host, and names the offenders if it fails.
 pub(super) fn check(
     assertion: &Expression,
     subjects: &Subjects<'_>,
@@ -26,22 +27,16 @@ pub(super) fn check(
     let calls = RefCell::new(Calls::new());
     let found = |ty: Option<&str>| {
         let mut calls = calls.borrow_mut();
-        Rc::clone(
-            calls.entry(ty.map(str::to_owned)).or_insert_with(|| Rc::new(catalog.of_type(ty))),
-        )
+        let found = calls.entry(ty.map(str::to_owned));
+        Rc::clone(found.or_insert_with(|| Rc::new(catalog.of_type(ty))))
     };
     let questions = assertion.questions(subjects);
+    // Evaluates the assertion as if the host had only some of its resources.
     let with_only = |is_listed: &dyn Fn(&FoundResource) -> bool| {
         let resources = |ty: Option<&str>| {
             let found = found(ty);
-            Value::list(
-                found
-                    .list
-                    .iter()
-                    .filter(|resource| is_listed(resource))
-                    .map(as_value)
-                    .collect::<Vec<_>>(),
-            )
+            let listed = found.list.iter().filter(|resource| is_listed(resource));
+            Value::list(listed.map(as_value).collect::<Vec<_>>())
         };
         assertion.evaluate_for(subjects, &questions, host, &resources)
     };
@@ -87,6 +82,7 @@ const fn is_known(resource: &FoundResource) -> bool {
     resource.is_certain && !resource.may_have_more
 }
 
+/// Returns a resource as an assertion sees it: a map of its attributes, their defaults, and its `id`.
 fn as_value(resource: &FoundResource) -> Value {
     let key = Key::new("id");
     let id = Entry { key, key_origin: Origin::NONE, value: Value::string(&resource.id) };

@@ -12,8 +12,8 @@ impl PublishingFilter {
         let hidden = |key: &str, state: &State| filter.marked_at(key, state).map(redacted);
         let hide =
             |observed: &mut Observed| observed.state = hidden(&observed.key, &observed.state);
-        let failures = verdicts.iter_mut().flat_map(|it| &mut it.failures);
-        for (problem, _) in failures.flat_map(|it| &mut it.problems) {
+        let failures = verdicts.iter_mut().flat_map(|verdict| &mut verdict.failures);
+        for (problem, _) in failures.flat_map(|failure| &mut failure.problems) {
             match problem {
                 Problem::NoHost => {}
                 Problem::Value { expected, actual } => {

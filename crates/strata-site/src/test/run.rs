@@ -1,4 +1,7 @@
-//! Runs tests for all hosts.
+//! Runs [tests](Test) on a fleet, for `strata test`.
+//!
+//! The checks of keys run first, once for each group of hosts that share a value. The checks of catalogs follow, for all
+//! tests together, so that each host is evaluated only once.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -36,7 +39,7 @@ impl dyn AnyFleet {
         states.any(|state| state.value().is_some_and(opaque::is_in))
     }
 
-    /// `hosts` and `verdicts` have an item for each test.
+    /// Runs the checks of classes and resources. `hosts` and `verdicts` have an item for each test.
     fn check_catalogs(
         &self,
         subjects: &Subjects<'_>,
@@ -111,9 +114,8 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
         // The test holds for a sample's own files, but a host that fits may read others.
         for key in test.keys() {
             let question = subjects.fleet.ask_typed(key);
-            verdict
-                .undecided
-                .extend(hosts.iter().filter(|host| !question.doubts(**host).is_empty()));
+            let doubtful = hosts.iter().filter(|host| !question.doubts(**host).is_empty());
+            verdict.undecided.extend(doubtful);
         }
     }
     (verdict, hosts)
@@ -178,13 +180,15 @@ fn check_value(
         return Truth::Unknown;
     }
     if let (Some(expected), Some(actual)) = (expected, state.value())
-        && may_be_equal(expected, &opaque::as_unknown(actual).unmark_deep().0)
+        && may_be_expected(expected, actual)
         && opaque::is_in(actual)
     {
         return Truth::Unknown;
     }
+    // A test cannot write marks, so they do not count.
+    let unmarked = state.value().map(|value| value.unmark_deep().0);
     // A failed lookup has no value, but that does not make its key absent.
-    if state.error().is_none() && is_equal(expected, state.value()) {
+    if state.error().is_none() && expected == unmarked.as_ref() {
         return Truth::Holds;
     }
 
@@ -212,14 +216,16 @@ fn check_value(
 fn first_difference(expected: &Map, actual: &Map) -> Option<Key> {
     let mut keys = expected.iter().chain(actual).map(|entry| entry.key);
     keys.find(|key| match (expected.get(*key), actual.get(*key)) {
-        (Some(expected), Some(actual)) => {
-            !may_be_equal(expected, &opaque::as_unknown(actual).unmark_deep().0)
-        }
+        (Some(expected), Some(actual)) => !may_be_expected(expected, actual),
         _ => true,
     })
 }
 
-/// Whether a value is as expected, apart from its unknown parts.
+/// Whether a value is as expected, apart from its marks and its encrypted or unknown parts.
+fn may_be_expected(expected: &Value, actual: &Value) -> bool {
+    may_be_equal(expected, &opaque::as_unknown(actual).unmark_deep().0)
+}
+
 fn may_be_equal(expected: &Value, actual: &Value) -> bool {
     if let (Some(expected), Some(actual)) = (expected.as_map(), actual.as_map()) {
         let has_entry = |entry: &Entry| {
@@ -228,18 +234,11 @@ fn may_be_equal(expected: &Value, actual: &Value) -> bool {
         return expected.len() == actual.len() && expected.iter().all(has_entry);
     }
     if let (Some(expected), Some(actual)) = (expected.as_seq(), actual.as_seq()) {
+        let mut pairs = expected.iter().zip(actual);
         return expected.len() == actual.len()
-            && expected
-                .iter()
-                .zip(actual.iter())
-                .all(|(expected, actual)| may_be_equal(expected, actual));
+            && pairs.all(|(expected, actual)| may_be_equal(expected, actual));
     }
     expected == actual || !actual.is_known() && !expected.is_null()
-}
-
-/// A test cannot write marks, so they do not count.
-fn is_equal(expected: Option<&Value>, actual: Option<&Value>) -> bool {
-    expected == actual.map(|value| value.unmark_deep().0).as_ref()
 }
 
 impl Verdict {
@@ -252,7 +251,7 @@ impl Verdict {
     ) {
         let is_decided = |(_, truth): &(Vec<HostId>, Truth)| !matches!(truth, Truth::Unknown);
         if fleet.has_samples() && results.iter().any(is_decided) {
-            let undecided = results.extract_if(.., |it| !is_decided(it));
+            let undecided = results.extract_if(.., |result| !is_decided(result));
             self.undecided.extend(undecided.flat_map(|(hosts, _)| hosts));
         }
         self.add(location, results);

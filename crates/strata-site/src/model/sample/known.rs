@@ -1,4 +1,4 @@
-//! The few facts that a sample knows.
+//! [`KnownFacts`]: the few facts that a [sample](super::Sample) knows, and helpers for the nested maps that hold facts.
 
 use strata_lookup::{FactSource, UnknownFact};
 use strata_value::{Key, Map, Value};
@@ -12,7 +12,7 @@ pub struct KnownFacts {
 }
 
 impl KnownFacts {
-    /// `name` may have dots.
+    /// Sets a fact by its dotted name, such as `os.family`.
     pub fn set(&mut self, name: &str, value: Value) {
         self.set_at(&steps(name), value);
     }
@@ -68,10 +68,15 @@ pub fn with_value(map: &Map, path: &[Key], value: Value) -> Map {
     map.iter().map(|entry| (entry.key, entry.value.clone())).chain([(*first, value)]).collect()
 }
 
-/// Follows a name with dots.
+/// Follows a dotted name through nested maps.
 pub fn value_at<'m>(map: &'m Map, name: &str) -> Option<&'m Value> {
-    let path = steps(name);
-    path[1..].iter().try_fold(map.get(path[0])?, |outer, key| outer.as_map()?.get(*key))
+    value_along(map, &steps(name))
+}
+
+/// Follows a path through nested maps. An empty path leads to nothing.
+pub fn value_along<'m>(map: &'m Map, path: &[Key]) -> Option<&'m Value> {
+    let (first, rest) = path.split_first()?;
+    rest.iter().try_fold(map.get(*first)?, |outer, key| outer.as_map()?.get(*key))
 }
 
 /// Merges two maps at all depths. `top` wins.
@@ -82,15 +87,16 @@ pub fn merged(base: &Map, top: &Map) -> Map {
             _ => entry.value.clone(),
         }
     });
-    base.iter().chain(&top).map(|entry| (entry.key, entry.value.clone())).collect()
+    strata_lookup::facts::overlay(base, &top)
 }
 
 /// Whether two maps have different values at a path that both have.
 pub fn differ(one: &Map, other: &Map) -> bool {
     one.iter().any(|entry| {
-        other.get(entry.key).is_some_and(|it| match (entry.value.as_map(), it.as_map()) {
+        let Some(value) = other.get(entry.key) else { return false };
+        match (entry.value.as_map(), value.as_map()) {
             (Some(one), Some(other)) => differ(one, other),
-            _ => entry.value != *it,
-        })
+            _ => entry.value != *value,
+        }
     })
 }

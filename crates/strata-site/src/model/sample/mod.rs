@@ -1,4 +1,6 @@
-//! [`Sample`]: a host of which only some facts are known.
+//! [`Sample`]: a made-up host of which only some facts are known, such as "any host with `role=web`".
+//!
+//! A site of Puppet without facts is checked on samples. `--node NEW --fact …` makes one too.
 
 pub mod known;
 pub mod systems;
@@ -6,13 +8,14 @@ pub mod systems;
 use std::sync::Arc;
 
 use strata_lookup::Facts;
+use strata_lookup::facts::string_at;
 use strata_value::{Key, Map, Value};
 
 use super::DEFAULT_ENVIRONMENT;
 use super::hosts::SUFFIX;
 use known::KnownFacts;
 
-/// The variables that hold a host's whole name, and those that hold its first part.
+/// The variables that hold a host's whole name, its first part, and its domain.
 pub const FULL_NAMES: [&str; 4] = ["trusted.certname", "clientcert", "fqdn", "networking.fqdn"];
 pub const SHORT_NAMES: [&str; 3] = ["trusted.hostname", "hostname", "networking.hostname"];
 pub const DOMAINS: [&str; 3] = ["trusted.domain", "domain", "networking.domain"];
@@ -37,15 +40,14 @@ pub struct Sample {
 
 /// Lists the facts that a name implies if Puppet has its default settings, as dotted names with their values.
 pub fn facts_of_name(name: &str) -> Vec<(&'static str, &str)> {
-    let mut facts = Vec::new();
+    let all_with =
+        |facts: &'static [&'static str], value| facts.iter().map(move |fact| (*fact, value));
     let Some((first, domain)) = name.split_once('.') else {
-        facts.extend(FULL_NAMES[..2].iter().chain(&SHORT_NAMES).map(|it| (*it, name)));
-        return facts;
+        // Without a domain, the name says nothing about `fqdn` and `networking.fqdn`.
+        return all_with(&FULL_NAMES[..2], name).chain(all_with(&SHORT_NAMES, name)).collect();
     };
-    facts.extend(FULL_NAMES.map(|it| (it, name)));
-    facts.extend(SHORT_NAMES.map(|it| (it, first)));
-    facts.extend(DOMAINS.map(|it| (it, domain)));
-    facts
+    let names = all_with(&FULL_NAMES, name).chain(all_with(&SHORT_NAMES, first));
+    names.chain(all_with(&DOMAINS, domain)).collect()
 }
 
 impl Sample {
@@ -58,18 +60,18 @@ impl Sample {
 
     /// Makes the sample of a host that a team has listed. The fact `environment` also chooses its environment.
     pub fn listed(name: &str, facts: &Map) -> Self {
-        let environment = facts.get(Key::new("environment")).and_then(Value::as_str);
-        Self { environment: environment.map(str::to_owned), ..Self::named(name).with_facts(facts) }
+        let environment = string_at(facts, "environment").map(str::to_owned);
+        Self { environment, ..Self::named(name).with_facts(facts) }
     }
 
-    /// Gives it another name. That chooses its node definition, unless it `keeps_node`.
+    /// Gives it another name, but keeps its role class. The new name chooses the node definition, unless it `keeps_node`.
     #[must_use]
     pub fn renamed(mut self, name: &str, keeps_node: bool) -> Self {
         if let Some(role) = self.role.take() {
             self.classes = known::with_value(&self.classes, &[Key::new(&role)], Value::NULL);
         }
         name.clone_into(&mut self.label);
-        self.node = self.node.or(self.certname.take()).filter(|_| keeps_node);
+        self.node = if keeps_node { self.node.or(self.certname.take()) } else { None };
         self.set_name(name);
         self
     }
@@ -78,9 +80,8 @@ impl Sample {
     #[must_use]
     pub fn with_facts(mut self, facts: &Map) -> Self {
         self.add_facts("", facts);
-        self.variables = Map::new(
-            self.variables.iter().filter(|it| facts.get(it.key).is_none()).cloned().collect(),
-        );
+        let others = self.variables.iter().filter(|variable| facts.get(variable.key).is_none());
+        self.variables = Map::new(others.cloned().collect());
         self
     }
 
@@ -125,6 +126,7 @@ impl Sample {
         host.with_source(Arc::new(self.facts.clone())).unwrap_or_default()
     }
 
+    /// Sets a fact, and those that follow from it, as `os.family` does from `os.name`.
     pub fn set_fact(&mut self, name: &str, value: Value) {
         for (name, value) in systems::implied(name, value) {
             self.facts.set(name, value);

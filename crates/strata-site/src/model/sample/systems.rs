@@ -1,4 +1,4 @@
-//! What the facts of a machine imply about each other.
+//! What Facter's facts imply about each other. A sample with `os.name: Ubuntu` also has `os.family` and `osfamily`.
 
 use strata_value::Value;
 
@@ -45,7 +45,9 @@ pub const OF_MACHINE: [(&str, &str); 39] = [
     ("uptime_days", "system_uptime.days"),
 ];
 
-/// The first legacy facts are about the system. A sample has both spellings of these, and is named by the modern one.
+/// The number of entries at the start of [`OF_MACHINE`] that describe the operating system.
+///
+/// A sample has both spellings of these facts, and its label uses the modern one.
 const OF_SYSTEM: usize = 5;
 
 /// Each `os.family` with its `kernel` and its values of `os.name`, as Facter reports them.
@@ -76,16 +78,16 @@ pub const FAMILIES: [(&str, &str, &[&str]); 11] = [
     ("windows", "windows", &["windows"]),
 ];
 
+/// Returns `os.family` for `osfamily`. A fact that is not about the operating system keeps its name.
 pub fn modern_name(fact: &str) -> &str {
-    OF_MACHINE[..OF_SYSTEM]
-        .iter()
-        .find(|(legacy, _)| *legacy == fact)
-        .map_or(fact, |(_, modern)| modern)
+    let names = OF_MACHINE[..OF_SYSTEM].iter().find(|(legacy, _)| *legacy == fact);
+    names.map_or(fact, |(_, modern)| modern)
 }
 
 /// Returns the family and the kernel for a value of `os.name`.
 pub fn family_of(name: &str) -> Option<(&'static str, &'static str)> {
-    FAMILIES.iter().find(|it| it.2.contains(&name)).map(|&(family, kernel, _)| (family, kernel))
+    let (family, kernel, _) = FAMILIES.iter().find(|(_, _, names)| names.contains(&name))?;
+    Some((family, kernel))
 }
 
 /// Lists a fact, and those that follow from it.

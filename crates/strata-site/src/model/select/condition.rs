@@ -24,7 +24,6 @@ pub(crate) struct Condition {
     pub fact_paths: Vec<Vec<Key>>,
     /// The paths into the certificate that it can read. Each starts with `trusted`.
     trusted_paths: Vec<Vec<Key>>,
-    /// Whether it uses the variable `environment`.
     pub reads_environment: bool,
     /// The length of the source, in bytes.
     source_length: usize,
@@ -74,7 +73,7 @@ impl Condition {
         host.along(&self.fact_paths).is_ok() && host.along(&self.trusted_paths).is_ok()
     }
 
-    /// Returns the error for a condition on `environment` where no host has one. `!=` would select them all.
+    /// Returns the error for reading `environment` if no host has one. Otherwise `environment != "test"` would select all.
     pub(crate) fn no_environment(&self, noun: &str) -> ExprError {
         let hint = "use one of the facts that `strata hosts` lists; in a project, `environment-fact` can name it";
         ExprError {
@@ -97,7 +96,9 @@ impl Condition {
     }
 }
 
-/// Returns the variables of conditions that read `fact_paths`. `environment` is for a host that names none.
+/// Returns the variables that a condition sees for a host. `facts` has at least the `fact_paths`.
+///
+/// `environment` is for a host that names none.
 pub(crate) fn variables(
     host: &Facts,
     environment: Option<&str>,

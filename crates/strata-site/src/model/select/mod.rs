@@ -17,7 +17,7 @@ use crate::host_label;
 pub use condition::DEFAULT_ENVIRONMENT;
 pub(crate) use condition::{Condition, OPTIONAL_FACTS, variables};
 pub(crate) use facts::have_fact;
-pub use facts::{fact_names, facts_changed, host_name, unknown_fact};
+pub use facts::{fact_names, host_name, unknown_fact};
 use facts::{may_have_fact, similar_fact};
 
 const CODE: Code = "site-selection";
@@ -121,7 +121,7 @@ impl Selection {
         Ok(selected)
     }
 
-    /// Fails if the condition reads `environment`, and none of so many hosts has one.
+    /// Fails if the condition reads `environment`, and no host has one. `hosts` is their number.
     pub fn require_environment(
         &self,
         hosts: usize,
@@ -141,7 +141,9 @@ impl Selection {
         Err(Diagnostic { hint, ..error }.into())
     }
 
-    /// Fails if the condition reads a fact that no host has, and the first has a similar one. `!=` would select them all.
+    /// Fails if the condition reads a fact that no host has, and the first host has one with a similar name.
+    ///
+    /// Otherwise a slip such as `facts.rol != "db"` would select all hosts.
     fn refuse_misspelled_facts(
         &self,
         hosts: usize,
@@ -164,7 +166,7 @@ impl Selection {
         Ok(())
     }
 
-    /// Like [`Self::of_names`], but the condition need not match a host, nor a host have an environment.
+    /// Like [`Self::of_names`], but it accepts a condition that matches no host, or that reads what no host has.
     pub fn any_of_names(
         &self,
         names: &[&str],
@@ -179,35 +181,22 @@ impl Selection {
         });
         let mut selected = Vec::new();
         for (&position, result) in candidates.iter().zip(results) {
-            match result {
-                Ok(true) => selected.push(position),
-                Ok(false) => {}
-                Err(error) => return Err(Diagnostics::from(*error)),
+            if result.map_err(|error| *error)? {
+                selected.push(position);
             }
         }
         Ok(selected)
     }
 
-    /// Whether the condition is about hosts like these. It is not if it reads facts, and they have none of them.
+    /// Whether the condition can be meant for these hosts: it names no fact, or some host has one of its facts.
     pub fn is_about(&self, hosts: &[Facts]) -> bool {
         let Some(filter) = &self.filter else { return true };
-        let mut reads_named_fact = false;
-        for path in &filter.condition.fact_paths {
-            let Some(&name) = path.first() else { continue };
-            if have_fact(hosts, name) {
-                return true;
-            }
-            reads_named_fact = true;
-        }
-        !reads_named_fact
+        let mut names =
+            filter.condition.fact_paths.iter().filter_map(|path| path.first()).peekable();
+        names.peek().is_none() || names.any(|name| have_fact(hosts, *name))
     }
 
     /// Returns the error for a name or glob that matches none of `names`.
-    pub fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
-        Self::default().unmatched(wanted, names)
-    }
-
-    /// Like [`Self::no_match`], with its own noun.
     pub fn unmatched(&self, wanted: &str, names: &[&str]) -> Diagnostic {
         let noun = self.noun.unwrap_or("host");
         let error = Diagnostic::error(CODE, format!("no {noun} matches `{wanted}`"));
@@ -238,6 +227,7 @@ impl Selection {
             for (position, &name) in names.iter().enumerate() {
                 let label = host_label(name);
                 let matches_glob = glob.as_ref().is_some_and(|glob| glob.is_match(label));
+                // The name of a unit of Terragrunt, such as `shop`, also selects its variants, such as `shop:live`.
                 let is_variant = self.noun.is_some()
                     && name.strip_prefix(text).is_some_and(|rest| rest.starts_with(':'))
                     && facts(position).is_some_and(|host| sets_environment(&host));
