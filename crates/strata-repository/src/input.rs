@@ -64,8 +64,7 @@ pub fn bytes(path: &Path) -> Result<Vec<u8>, Box<Diagnostic>> {
 /// Reads a text, and adds it to `sources`.
 pub fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>, Diagnostics> {
     let name = name(path);
-    let bytes = bytes(path).map_err(|failure| Diagnostics::from(*failure))?;
-    let text = strata_codec::decode(&name, bytes)?;
+    let text = strata_codec::decode(&name, bytes(path).map_err(|error| *error)?)?;
     Ok(sources.add(name, text))
 }
 
@@ -109,10 +108,7 @@ pub fn files_in(directory: &Path, extensions: &[&str]) -> io::Result<Vec<PathBuf
 
 /// Reads a file or standard input, up to `limit` bytes.
 pub fn at_most(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
-    if path != Path::new("-") {
-        return opened(path, limit);
-    }
-    limited(take_stdin()?, 0, limit)
+    if path == Path::new("-") { limited(take_stdin()?, 0, limit) } else { opened(path, limit) }
 }
 
 /// Returns standard input to the first caller only.

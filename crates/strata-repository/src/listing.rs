@@ -1,4 +1,4 @@
-//! [`Listing`]: the directories on the disk, each read once for the searches of all kinds.
+//! [`Listing`]: the directories on the disk, each read once while all kinds search for their sites.
 
 use std::collections::HashMap;
 use std::fs;
@@ -40,7 +40,7 @@ pub struct Walk {
 }
 
 impl Listing {
-    /// A directory that may not be read, such as the volume of a database, is empty.
+    /// Lists a directory. One that may not be read, such as the volume of a database, counts as empty.
     pub fn directory(&self, path: &Path) -> Arc<Directory> {
         let name = path::join(".", &path.slashed());
         let mut known = self.directories.lock().unwrap_or_else(PoisonError::into_inner);
@@ -100,7 +100,7 @@ impl Directory {
         is_in(&self.files) || is_in(&self.children)
     }
 
-    /// A site file among tests or examples makes no site. `inside` is the path from where the search began.
+    /// Whether it has a site file that is not among tests or examples. `inside` is its path from where the search began.
     pub fn has_site_file(&self, inside: &Path) -> bool {
         self.has(Settings::FILE_NAME) && !FileClass::is_among_samples(&inside.slashed())
     }
@@ -120,8 +120,12 @@ impl Files for Listing {
     fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
         let Directory { files, children } = &*self.directory(directory.as_ref());
         let mut names = Vec::new();
-        names.extend(files.iter().filter(|_| entries.includes(false)).cloned());
-        names.extend(children.iter().filter(|_| entries.includes(true)).cloned());
+        if matches!(entries, Entries::Files | Entries::All) {
+            names.extend_from_slice(files);
+        }
+        if matches!(entries, Entries::Directories | Entries::All) {
+            names.extend_from_slice(children);
+        }
         Ok(Some(names))
     }
 

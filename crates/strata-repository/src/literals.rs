@@ -1,4 +1,7 @@
 //! Finds the files that the strings in HCL may name, as `file("${path.module}/values-${var.stage}.yaml")` does.
+//!
+//! Terraform and layered projects use this to tell which files a site reads. It parses no HCL: any text between two
+//! quotes counts as a string, and becomes a glob such as `values-*.yaml`.
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::PathBuf;
@@ -9,7 +12,7 @@ use strata_site::diff::FileClass;
 
 use crate::{OpenSite, real};
 
-/// Returns those of some [real] paths that a string in a module names from its directory.
+/// Returns the `paths` that some string in a module may name, relative to that module. The paths must be [real].
 pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
     let endings = endings_of(paths);
     let mut globs = GlobSetBuilder::new();
@@ -28,9 +31,11 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
             let text = String::from_utf8_lossy(&bytes);
             let mut before = "";
             for string in text.split('"') {
-                let is_tree = std::mem::replace(&mut before, string).ends_with("assets(");
+                // `assets("DIR")` reads all files below a directory.
+                let is_tree = before.ends_with("assets(");
+                before = string;
                 let string = if is_tree { &format!("{string}/**") } else { string };
-                // It may be the source of a module. Any other path has no files of one.
+                // It may be the source of a module. If it is not, no files of a module are found there.
                 if string.starts_with("./") || string.starts_with("../") {
                     modules.push(join(&module, string));
                 }
@@ -49,7 +54,7 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
     paths.iter().filter(|path| globs.is_match(path)).cloned().collect()
 }
 
-/// Lists all ends of the names of some files. Few strings have one, and the others need no glob.
+/// Lists all suffixes of the names of some files. Only a string that ends with one is worth compiling to a glob.
 fn endings_of(paths: &[PathBuf]) -> HashSet<&str> {
     let mut endings = HashSet::from([""]);
     for name in paths.iter().filter_map(|path| path.file_name()?.to_str()) {
@@ -80,6 +85,7 @@ fn pattern(string: &str) -> Option<String> {
         pattern.extend([before, "*"]);
         rest = after.split_once('}')?.1;
     }
+    // Only the `/**` at the end may cross directories, so it gets back the `*` that it loses below.
     let depth = if rest.ends_with("/**") { "*" } else { "" };
     let pattern = (pattern + rest).replace("%s", "*").replace("**", "*") + depth;
     pattern.contains(char::is_alphabetic).then_some(pattern)

@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::DecryptSops;
 use strata_lookup::{Answer, Explanation, Facts, FoundIn, LookupKey, Query, UnknownLevel};
 use strata_site::layers::LayeredFleet;
-use strata_site::{AnyFleet, Doubt};
+use strata_site::{AnyFleet, Doubt, HostId};
 use strata_value::Value;
 
 use crate::{OpenSite, only_for_hiera};
@@ -16,13 +16,13 @@ use crate::{OpenSite, only_for_hiera};
 #[derive(Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct LookupRequest {
-    /// The first one that has a value wins.
+    /// The keys to try in turn. The first that has a value wins.
     pub keys: Vec<String>,
     /// Whether to ask for all root keys instead.
     pub wants_all: bool,
     /// The merge that replaces that of the data.
     pub merge: Option<Value>,
-    /// Whether to merge as the code does that reads the first key.
+    /// Whether to use the merge of the Puppet code that looks up the key, for `--merge code`.
     pub follows_code: bool,
     pub default: Option<Value>,
     /// The Puppet type that the value must have.
@@ -41,7 +41,7 @@ pub struct LookupRequest {
     pub sums_up_warnings: bool,
     /// A server that only one kind can ask, such as Vault for Hiera. Without it, its levels are unknown.
     pub server: Option<Box<dyn Any>>,
-    /// Without it, the encrypted values of layers are opaque.
+    /// Decrypts the files of `sops`. Without it, their values are opaque.
     pub sops: Option<Arc<dyn DecryptSops>>,
 }
 
@@ -77,7 +77,7 @@ pub struct HostAnswers {
 
 pub struct KeyAnswer {
     pub key: LookupKey,
-    /// For `--blame`, all of its secrets are marked.
+    /// `Ok(None)` if the key has no value. For `--blame`, all secrets in the value are marked.
     pub result: Result<Option<Answer>, Diagnostics>,
     pub explanation: Option<Explanation>,
     /// It is set if a doubt [makes the value unknown](Doubt::makes_unknown).
@@ -85,7 +85,7 @@ pub struct KeyAnswer {
 }
 
 pub struct UnknownValue {
-    /// `--all` leaves them out, because each may take an evaluation.
+    /// Why the value is unknown. `--all` leaves this empty, because each reason may take an evaluation.
     pub reasons: Diagnostics,
     /// The entries that are known all the same.
     pub known_part: Option<Value>,
@@ -131,7 +131,7 @@ impl LookupRequest {
 }
 
 impl HostAnswers {
-    /// Whether some keys were named, and none has a value.
+    /// Whether a plain lookup has found none of its keys.
     pub fn lacks_keys(&self, request: &LookupRequest) -> bool {
         let is_plain = !request.wants_all && !request.is_explained;
         is_plain && self.keys.last().is_some_and(KeyAnswer::is_missing)
@@ -157,6 +157,9 @@ impl KeyAnswer {
     }
 }
 
+/// The id of the host in a fleet that has only one.
+const HOST: HostId = 0;
+
 impl OpenSite {
     /// Answers for one host from its table of layers.
     pub(crate) fn look_up_in_layers(
@@ -168,7 +171,7 @@ impl OpenSite {
         let mut answers = HostAnswers {
             sources: Arc::clone(&fleet.sources),
             fleet: Some(fleet.clone()),
-            unlisted_keys: fleet.error_of_unlisted_keys(0),
+            unlisted_keys: fleet.error_of_unlisted_keys(HOST),
             ..HostAnswers::default()
         };
         match ask_layers(&fleet, request) {
@@ -176,7 +179,7 @@ impl OpenSite {
             Err(errors) => answers.errors = errors,
         }
         if answers.lacks_keys(request) {
-            answers.siblings = fleet.keys_of(0).into_iter().cloned().collect();
+            answers.siblings = fleet.keys_of(HOST).into_iter().cloned().collect();
         }
         Ok(answers)
     }
@@ -199,8 +202,8 @@ fn ask_layers(
         return request.ask_in_turn(query, parse, ask);
     }
     // A host that fails may seem to have no keys.
-    fleet.result(0).as_ref().map_err(Clone::clone)?;
-    Ok(fleet.keys_to_print(0).into_iter().map(|key| ask(key.clone(), query)).collect())
+    fleet.result(HOST).as_ref().map_err(Clone::clone)?;
+    Ok(fleet.keys_to_print(HOST).into_iter().map(|key| ask(key.clone(), query)).collect())
 }
 
 fn answer_of_layers(
@@ -210,10 +213,10 @@ fn answer_of_layers(
     request: &LookupRequest,
 ) -> KeyAnswer {
     let mut answer = if request.is_explained {
-        let explanation = fleet.explain(0, &key, query);
+        let explanation = fleet.explain(HOST, &key, query);
         KeyAnswer::explained(key, explanation)
     } else {
-        let result = fleet.value(0, &key).map(|value| {
+        let result = fleet.value(HOST, &key).map(|value| {
             let found_in = if value.is_some() { FoundIn::Data } else { FoundIn::Default };
             let mut value = value.or_else(|| query.default.cloned())?;
             if request.is_blamed {
@@ -224,10 +227,10 @@ fn answer_of_layers(
         KeyAnswer::new(key, result)
     };
     let key = &answer.key;
-    if answer.result.is_ok() && fleet.doubts(0, key).iter().any(Doubt::makes_unknown) {
+    if answer.result.is_ok() && fleet.doubts(HOST, key).iter().any(Doubt::makes_unknown) {
         answer.unknown = Some(UnknownValue {
-            reasons: if request.wants_all { Diagnostics::new() } else { fleet.reasons(0, key) },
-            known_part: answer.value().and_then(|value| fleet.known_part(0, key, value)),
+            reasons: if request.wants_all { Diagnostics::new() } else { fleet.reasons(HOST, key) },
+            known_part: answer.value().and_then(|value| fleet.known_part(HOST, key, value)),
         });
     }
     answer

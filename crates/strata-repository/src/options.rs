@@ -63,7 +63,7 @@ pub struct Select {
     pub names: Vec<String>,
     /// An Expr condition.
     pub condition: Option<String>,
-    /// Whether a lone name is one even if it looks like a glob.
+    /// Whether a single name is taken as it is, even if it looks like a glob.
     pub is_literal: bool,
 }
 
@@ -79,7 +79,9 @@ impl Options {
         Ok(self)
     }
 
-    /// Keeps what any site can use, and the environment if the kind has any.
+    /// Returns the options for a site other than the one that the command line describes.
+    ///
+    /// They keep the selection of hosts and the cache, and `--environment` if the kind takes it.
     #[must_use]
     pub fn for_further_site(&self, kind: &Usage) -> Self {
         let tree = TreeOptions {
@@ -191,7 +193,7 @@ impl Select {
         self.is_given() && self.name().is_none()
     }
 
-    /// Returns the name if it is the whole selection. It also names a host whose facts do not.
+    /// Returns the name if one name is the whole selection. A host whose facts have no name gets this one.
     pub fn name(&self) -> Option<&str> {
         match (&self.names[..], &self.condition) {
             ([name], None) if self.is_literal || !Selection::is_glob(name) => Some(name),
@@ -204,9 +206,10 @@ impl Select {
     pub fn in_environment(mut self, environment: Option<&str>) -> Self {
         if let Some(name) = environment {
             let own = format!("environment == {name:?}");
-            self.condition = Some(
-                self.condition.map_or_else(|| own.clone(), |other| format!("({other}) and {own}")),
-            );
+            self.condition = Some(match self.condition {
+                Some(other) => format!("({other}) and {own}"),
+                None => own,
+            });
         }
         self
     }

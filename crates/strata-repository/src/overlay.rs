@@ -1,11 +1,11 @@
-//! The disk, with changes that exist only in memory.
+//! The disk, with changes that exist only in memory, such as the unsaved text of an editor.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_files::path::PathExt as _;
-use strata_files::{Contents, Disk, Entries, FileError, Files};
+use strata_files::{Contents, Disk, Entries, FileError, Files, glob_by_listing};
 
 use crate::real;
 
@@ -17,7 +17,7 @@ pub(crate) struct Overlay {
     changes_listings: bool,
 }
 
-/// Files with the default `glob`, which asks for each listing.
+/// Wraps some files so that `glob` is the default of the trait, which sees each directory through `list`.
 pub struct Listed<'f>(pub &'f dyn Files);
 
 impl Overlay {
@@ -32,17 +32,18 @@ impl Overlay {
         self.files.remove(&real(path));
     }
 
-    /// Compares it with the disk. Call this after the last change.
+    /// Finds out whether the changes add or remove a file. Call this after the last change.
     pub(crate) fn finish(&mut self) {
-        self.changes_listings = self.files.iter().any(|(path, it)| it.is_some() != path.exists());
+        self.changes_listings =
+            self.files.iter().any(|(path, bytes)| bytes.is_some() != path.exists());
     }
 
-    /// Resolving a path is slow. So this does it only if the disk may be wrong about which files exist.
+    /// Resolves a path if files were added or removed. Otherwise the disk can answer, and resolving is slow.
     fn real(&self, path: &str) -> Option<PathBuf> {
         self.changes_listings.then(|| real(path))
     }
 
-    /// Like [`Self::real`], and also if the disk may be wrong about the content. Only a link has another name than its file.
+    /// Resolves a path if it may lead to a changed file. For that, it must have the name of one, or be a link.
     fn real_of_file(&self, path: &str) -> Option<PathBuf> {
         let given = Path::new(path);
         let may_be_changed =
@@ -79,15 +80,14 @@ impl Files for Overlay {
             let is_directory = inner.iter().nth(1).is_some();
             if exists {
                 let names = listed.get_or_insert_default();
-                let is_wanted = match entries {
-                    Entries::Files => !is_directory,
-                    Entries::Directories => is_directory,
-                    Entries::All => true,
-                };
-                if is_wanted && let Err(at) = names.binary_search_by(|known| (**known).cmp(&name)) {
+                if entries.includes(is_directory)
+                    && let Err(at) = names.binary_search_by(|known| (**known).cmp(&name))
+                {
                     names.insert(at, name.into_owned());
                 }
-            } else if let Some(names) = listed.as_mut().filter(|_| !is_directory) {
+            } else if let Some(names) = &mut listed
+                && !is_directory
+            {
                 names.retain(|known| *known != name);
             }
         }
@@ -111,7 +111,7 @@ impl Files for Overlay {
 
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {
         if self.changes_listings {
-            Listed(self).glob(pattern)
+            glob_by_listing(self, pattern)
         } else {
             Files::glob(&Disk::unconfined(), pattern)
         }

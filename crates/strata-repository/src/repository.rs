@@ -1,4 +1,6 @@
-//! The directory that reports are relative to, that fixes stay in, and that has the revisions.
+//! [`Repository`]: the directory that reports are relative to, that fixes stay in, and that has the revisions.
+//!
+//! The rest are small helpers that all kinds use for paths on the disk, and for messages about them.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -36,10 +38,8 @@ impl Repository {
         let mut inside = home.ancestors().take_while(|directory| directory.starts_with(&self.root));
         match inside.find(|directory| directory.join(FILE_NAME).exists()) {
             Some(own) if site.file.as_ref().map(real) != Some(real(own.join(FILE_NAME))) => {
-                let error = Diagnostic::error(
-                    "usage",
-                    format!("`--fix` would ignore the tree's `{FILE_NAME}`"),
-                );
+                let message = format!("`--fix` would ignore the tree's `{FILE_NAME}`");
+                let error = Diagnostic::error("usage", message);
                 Err(error.hint(format!("run Strata in `{}`", own.slashed())).into())
             }
             _ => Ok(()),
@@ -90,7 +90,7 @@ pub fn real(name: impl AsRef<Path>) -> PathBuf {
     path.ancestors().find_map(resolve).unwrap_or(path)
 }
 
-/// Removes each `..` that follows a name. After a symbolic link it does not lead back, so the result is then absolute.
+/// Shortens `a/../b` to `b`. If `a` is a link, that would be another file, so the result is then the [real] path.
 pub fn shortened(path: &Path) -> PathBuf {
     let short = PathBuf::from(clean(&path.slashed()));
     if real(&short) == real(path) { short } else { real(path) }
@@ -108,12 +108,10 @@ pub fn listed<'p>(paths: impl IntoIterator<Item = &'p Path>) -> String {
     const MAX_LISTED: usize = 4;
     let quoted = |path: &Path| format!("`{}`", one_line(&clean(&path.slashed())));
     let all: Vec<_> = paths.into_iter().map(quoted).collect();
-    match all.split_at_checked(MAX_LISTED) {
-        Some((first, rest)) if !rest.is_empty() => {
-            format!("{} and {} more", first.join(", "), rest.len())
-        }
-        _ => all.join(", "),
+    if all.len() <= MAX_LISTED {
+        return all.join(", ");
     }
+    format!("{} and {} more", all[..MAX_LISTED].join(", "), all.len() - MAX_LISTED)
 }
 
 /// Returns the files of the working tree, without unsaved changes.
@@ -133,7 +131,7 @@ pub fn with_notes(errors: Diagnostics, sources: &SourceMap) -> Diagnostics {
     all
 }
 
-/// For errors that are about options or about git, and so quote no file.
+/// Makes a report of errors that quote no file, such as those about options or git.
 pub fn unlocated(errors: Diagnostics) -> Report {
     Report::new(errors, &SourceMap::default())
 }

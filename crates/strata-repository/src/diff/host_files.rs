@@ -1,4 +1,7 @@
-//! Accounts for the changed files that describe hosts. Both sides have those of the working tree, unless they have [their own](crate::hosts::RevisionHosts).
+//! Tells the [`Ledger`] of a diff about the changed files that describe hosts: facts, classifications and the site file.
+//!
+//! Both sides of a diff usually have the hosts of the working tree, so a change to such a file is not compared, and
+//! stays a gap. If each side has [its own hosts](crate::hosts::RevisionHosts), the files of facts are closed already.
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
@@ -12,7 +15,9 @@ use crate::settings::SettingsChange;
 use crate::{OpenSite, Sides, real};
 
 impl OpenSite {
-    /// Accounts for the facts, the classifications and the site file. `list` is a further file that names hosts.
+    /// Closes each such file that is still open in the ledger, or gives it a gap.
+    ///
+    /// `list` is the file in which a team lists its hosts. It counts only for a site without facts.
     pub fn account_for_host_files(
         &self,
         sides: &Sides,
@@ -49,9 +54,10 @@ impl OpenSite {
             } else if site_file.as_deref() == Some(path) {
                 sides.account_for_site_file(name, ledger);
             } else {
-                let mut missing = hosts.missing_environments.iter();
-                if let Some(name) = missing.find(|name| path.starts_with(environments.join(name))) {
-                    ledger.add_gap(Gap::ENVIRONMENT, name);
+                let has_file =
+                    |environment: &&String| path.starts_with(environments.join(environment));
+                if let Some(environment) = hosts.missing_environments.iter().find(has_file) {
+                    ledger.add_gap(Gap::ENVIRONMENT, environment);
                 }
             }
         }
@@ -60,7 +66,7 @@ impl OpenSite {
 }
 
 impl Sides {
-    /// Whether a path is in a directory, is behind a link in it, or is a link to it.
+    /// Whether `path` is in `directory`, is the target of a link in it, or is a link to it.
     pub fn is_reached(&self, path: &Path, directory: &Path) -> bool {
         path.starts_with(directory)
             || self.changes.links.iter().any(|(link, target)| {

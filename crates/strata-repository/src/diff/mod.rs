@@ -1,6 +1,6 @@
 //! Drives the diff of one site, of any kind.
 //!
-//! [`OpenSite::diff`] opens both revisions with their site files, and passes these [`Sides`] to the site's kind. That
+//! [`OpenSite::diff`] opens both revisions with their site files, and passes these [`Sides`] to the site's kind. The kind
 //! pairs the hosts, compares them, and says of each changed file whether the result covers it. The driver then
 //! checks that git has not failed meanwhile, and hides the secrets that the audience must not see.
 
@@ -48,10 +48,10 @@ pub struct SiteDiff {
     pub plans: Plans,
 }
 
-/// The places and the names of what a site reads.
+/// The directories and the root keys that a site reads.
 #[derive(Default)]
 pub struct SiteInputs {
-    /// They are absolute, and have no links.
+    /// Absolute paths, without links.
     pub directories: BTreeSet<PathBuf>,
     pub keys: BTreeSet<String>,
 }
@@ -62,16 +62,16 @@ pub struct Plans {
     pub commands: Vec<PlanCommand>,
     /// The changed files and directories that may need a command, and for which the kind can name no host.
     pub unplanned: BTreeSet<String>,
-    /// The help for those.
+    /// The help to print with the `unplanned` files.
     pub hint_for_unplanned: &'static str,
-    /// What the commands rest on.
+    /// The assumptions behind the commands.
     pub notes: Diagnostics,
 }
 
 pub struct PlanCommand {
-    /// For a shell.
+    /// The command as a shell takes it.
     pub line: String,
-    /// Its parts, for JSON.
+    /// The parts of the command, for JSON.
     pub record: Value,
 }
 

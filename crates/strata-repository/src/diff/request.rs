@@ -1,4 +1,4 @@
-//! [`DiffRequest`]: what to compare.
+//! [`DiffRequest`]: what a command or the explorer asks [`OpenSite::diff`](crate::OpenSite::diff) to compare.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use strata_site::layers::diff::WantedKeys;
 use strata_site::secrets::Audience;
 
 /// The arguments of `strata diff`.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct DiffRequest<'r> {
     /// Who reads the result.
@@ -26,8 +26,10 @@ pub struct DiffRequest<'r> {
     pub keys: Option<&'r (dyn Fn(&str) -> bool + Sync)>,
     /// Selects parts of the values of those keys.
     pub paths: DiffPaths<'r>,
-    /// For a caller that checks whether its keys exist. A diff of stacks asks `keys` only about those that
-    /// the change reaches. While this returns true, it also asks about the addresses of the other stacks.
+    /// Tells whether a key that the user has named is still unmatched, and so may be misspelled.
+    ///
+    /// A diff of stacks calls `keys` only for the stacks that the change reaches. While this returns true, it also
+    /// calls `keys` with the addresses of the other stacks.
     pub awaits_key: Option<&'r (dyn Fn() -> bool + Sync)>,
     /// Whether the diff must find each new error. It then compiles every sample that the change reaches.
     pub is_gate: bool,
@@ -43,25 +45,11 @@ pub struct DiffRequest<'r> {
 
 impl DiffRequest<'_> {
     /// Asks for all that the working tree changes since the last commit.
-    pub const fn new(audience: Audience) -> Self {
-        Self {
-            audience,
-            revisions: &[],
-            is_staged: false,
-            between: None,
-            is_data_only: false,
-            keys: None,
-            paths: DiffPaths::new(&[]),
-            awaits_key: None,
-            is_gate: false,
-            progress: None,
-            wants_plans: false,
-            pair: None,
-            opened: None,
-        }
+    pub fn new(audience: Audience) -> Self {
+        Self { audience, ..Self::default() }
     }
 
-    /// Selects the root keys. With `None`, it is all of them, and the catalogs too.
+    /// Returns the filter for root keys. `None` asks for all keys, and for the catalogs too.
     pub fn wanted_keys(&self) -> WantedKeys<'_> {
         match self.keys {
             Some(is_wanted) => Some(is_wanted),

@@ -1,4 +1,6 @@
-//! The two versions of the files that a diff compares.
+//! [`Sides`]: the two versions of the files that a diff compares.
+//!
+//! The driver opens them from git, and passes them to the kind of the site, which may ask git further questions.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -22,6 +24,7 @@ pub struct Sides {
     /// The files that differ.
     pub changes: Arc<Changes>,
     pub shared: Arc<SharedBySites>,
+    /// The old and the new side, as git names them.
     versions: [GitVersion; 2],
     /// The first failure of a question to git.
     failure: OnceLock<RevisionError>,
@@ -118,7 +121,7 @@ impl Sides {
         self.answer(git::ask(Path::new(&self.changes.root), &arguments))
     }
 
-    /// Keeps a failure for [`Self::check`].
+    /// Returns git's answer. After a failure, it returns an empty answer, and keeps the error for [`Self::check`].
     fn answer<T: Default>(&self, result: Result<T, RevisionError>) -> T {
         result.unwrap_or_else(|error| {
             self.failure.get_or_init(|| error);

@@ -1,21 +1,23 @@
-//! Gives hosts the saved output of a node classifier.
+//! Gives hosts the saved output of a node classifier, which is the program that tells Puppet the classes, the
+//! parameters and the environment of a host. The output comes from `--classified`, `--scope` or `strata fetch`.
 
 use std::collections::HashMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, count};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_lookup::{FactSource, Facts, UnknownFact};
 use strata_site::{host_label, host_name, parallel};
 use strata_value::{Key, Map, Value};
 
-use super::{HostFile, Reader, directory};
+use super::{HostFile, Reader, directory, with_count_of_others};
 
 const CODE: &str = Classification::CODE;
+const SAVE_AGAIN: &str = "save the classifier's output again";
 
-/// Keeps what an earlier classification has said, unless this one says otherwise.
+/// Adds a classification to a host. Its entries replace those of an earlier classification, and the others stay.
 pub fn apply(classification: &Classification, mut host: Facts) -> Facts {
     let joined = |old: &Map, new: &Map| Map::new(old.iter().chain(new).cloned().collect());
     let parameters = joined(host.parameters(), &classification.parameters);
@@ -24,7 +26,7 @@ pub fn apply(classification: &Classification, mut host: Facts) -> Facts {
     with_unknown(&classification.dropped_parameters, host).with_classification(parameters, classes)
 }
 
-/// Makes some variables unknown. All those of a sample are already.
+/// Makes the parameters unknown that `strata fetch` has not saved. A sample takes any missing variable as unknown anyway.
 fn with_unknown(dropped: &[Key], host: Facts) -> Facts {
     if dropped.is_empty() || host.is_sample() {
         return host;
@@ -36,6 +38,7 @@ fn with_unknown(dropped: &[Key], host: Facts) -> Facts {
     bare.with_source(Arc::new(source)).unwrap_or(host)
 }
 
+/// The facts of `host`, except that the `dropped` names are unknown.
 struct PartlyDropped {
     host: Facts,
     dropped: Vec<Key>,
@@ -78,8 +81,8 @@ pub(super) fn classify(
     let by_name: HashMap<_, _> = files.iter().map(|file| (file.name.as_str(), file)).collect();
     let results = parallel::map(&hosts, |host| {
         let file = by_name.get(host_label(host_name(host)))?;
-        let quietly = read(reader.without_locations(), file);
-        Some(quietly.or_else(|_| read(reader, file)))
+        // Only an error needs locations, so a broken file is read twice.
+        Some(read(reader.without_locations(), file).or_else(|_| read(reader, file)))
     });
     let mut classified = Vec::with_capacity(hosts.len());
     let mut without = Vec::new();
@@ -92,13 +95,8 @@ pub(super) fn classify(
     if let [first, others @ ..] = &without[..] {
         let message =
             format!("`{}` has no file for `{}`", directory.slashed(), first.escape_debug());
-        let mut warning =
-            Diagnostic::warning(CODE, message).hint("save the classifier's output again");
-        if !others.is_empty() {
-            warning =
-                warning.note(format!("the same holds for {}", count(others.len(), "other host")));
-        }
-        warnings.push(warning);
+        let warning = Diagnostic::warning(CODE, message).hint(SAVE_AGAIN);
+        warnings.push(with_count_of_others(warning, others.len(), "other host"));
     }
     Ok(classified)
 }
@@ -107,9 +105,7 @@ fn read(reader: Reader<'_>, file: &HostFile) -> Result<Classification, Diagnosti
     let value = reader.document(&file.path)?.value;
     let Some(members) = value.as_map() else {
         let message = format!("`{}` has no classification", file.path.slashed());
-        return Err(Diagnostic::error(CODE, message)
-            .hint("save the classifier's output again")
-            .into());
+        return Err(Diagnostic::error(CODE, message).hint(SAVE_AGAIN).into());
     };
     Classification::of_output(members)
 }

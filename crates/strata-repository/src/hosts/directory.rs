@@ -1,12 +1,15 @@
-//! Directories with one facts file per host.
+//! Lists a directory with one facts file per host, such as `facts/web1.json`.
+//!
+//! A subdirectory stands for an environment, as in `facts/staging/web1.json`. Nothing here parses a file.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, count, is_short_for};
+use strata_diagnostics::{Diagnostic, Diagnostics, is_short_for};
 use strata_files::path::PathExt as _;
 
 use super::place::{Listed, Place};
+use super::with_count_of_others;
 use crate::real;
 
 /// The facts file of one host.
@@ -16,9 +19,16 @@ pub struct HostFile {
     pub name: String,
     /// The subdirectory that the file is in, if any.
     pub(crate) environment: Option<String>,
-    /// Where the file is.
     pub path: PathBuf,
     pub(super) is_link: bool,
+}
+
+/// The files in a directory and in its immediate subdirectories, sorted.
+#[derive(Default)]
+pub(super) struct DirectoryFiles {
+    pub facts: Vec<HostFile>,
+    /// The files without a known extension.
+    pub others: Vec<HostFile>,
 }
 
 /// `FacterDB` uses `facts`. Each can be followed by `.gz`.
@@ -35,7 +45,7 @@ pub fn files(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
 }
 
 pub fn files_in(directory: &Path, place: Place<'_>) -> Result<Vec<HostFile>, Diagnostics> {
-    let (files, _) = listed_with_others(directory, place)?;
+    let files = listed_with_others(directory, place)?.facts;
     let mut chosen = Vec::new();
     for of_host in files.chunk_by(|a, b| a.name == b.name) {
         // Top-level files come first, so the first file wins only if the second is further down.
@@ -49,7 +59,9 @@ pub fn files_in(directory: &Path, place: Place<'_>) -> Result<Vec<HostFile>, Dia
     Ok(chosen)
 }
 
-/// Prefers the environment's subdirectory to the top level, and JSON to YAML.
+/// Chooses the file of the wanted host, or of the only one.
+///
+/// It prefers the environment's subdirectory to the top level, and JSON to YAML.
 pub(super) fn file(
     directory: &Path,
     wanted: Option<&str>,
@@ -82,33 +94,33 @@ pub fn only_host(path: &Path) -> Option<String> {
     Some(file.name)
 }
 
+/// Lists all facts files, even several for one host.
 pub fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
-    Ok(listed_with_others(directory, Place::Disk)?.0)
+    Ok(listed_with_others(directory, Place::Disk)?.facts)
 }
 
-/// Returns the facts files, and those that are left out for their names.
+/// Fails if the directory has no facts file.
 pub(super) fn listed_with_others(
     directory: &Path,
     place: Place<'_>,
-) -> Result<(Vec<HostFile>, Vec<HostFile>), Diagnostics> {
-    let mut files = Vec::new();
-    let mut others = Vec::new();
-    add(directory, place, None, &mut files, &mut others).map_err(|error| {
+) -> Result<DirectoryFiles, Diagnostics> {
+    let mut found = DirectoryFiles::default();
+    add(directory, place, None, &mut found).map_err(|error| {
         let message = format!("cannot read the directory `{}`: {error}", directory.slashed());
         Diagnostic::error("io", message).hint(crate::input::CHECK_PATH)
     })?;
-    if files.is_empty() {
-        files = of_ansible(std::mem::take(&mut others), place);
+    if found.facts.is_empty() {
+        found.facts = as_ansible_cache(std::mem::take(&mut found.others), place);
     }
-    if files.is_empty() {
+    if found.facts.is_empty() {
         let message = format!("no facts files in `{}`", directory.slashed());
         return Err(Diagnostic::error("manifest-hosts", message)
             .hint("add a file for each host: `HOST.json`, `HOST.yaml` or `HOST.yml`")
             .into());
     }
-    files.sort_unstable();
-    others.sort_unstable();
-    Ok((files, others))
+    found.facts.sort_unstable();
+    found.others.sort_unstable();
+    Ok(found)
 }
 
 /// Warns of the files that seem to have a host's facts, but lack an extension.
@@ -124,12 +136,9 @@ pub(super) fn skipped(others: &[HostFile]) -> Option<Diagnostic> {
     };
     let mut skipped = others.iter().filter(has_facts);
     let message = format!("`{}` is not read as a host", skipped.next()?.path.slashed());
-    let mut warning = Diagnostic::warning("facts-file", message);
-    let more = skipped.count();
-    if more > 0 {
-        warning = warning.note(format!("the same holds for {}", count(more, "other file")));
-    }
-    Some(warning.hint("add `.json` or `.yaml` to its name, or move it away"))
+    let warning = Diagnostic::warning("facts-file", message)
+        .hint("add `.json` or `.yaml` to its name, or move it away");
+    Some(with_count_of_others(warning, skipped.count(), "other file"))
 }
 
 /// Whether a directory has a file for this host, or for any that the name is short for.
@@ -144,13 +153,12 @@ pub(super) fn is_yaml(path: &Path) -> bool {
     matches!(split_name(&name), Some((_, "yaml" | "yml")))
 }
 
-/// Adds the facts files to `files`, and those without a known extension to `others`.
+/// Adds the files of a directory to `found`. `environment` is its name, if it is a subdirectory.
 fn add(
     directory: &Path,
     place: Place<'_>,
     environment: Option<&str>,
-    files: &mut Vec<HostFile>,
-    others: &mut Vec<HostFile>,
+    found: &mut DirectoryFiles,
 ) -> io::Result<()> {
     for Listed { name, is_directory, is_link } in place.list(directory)? {
         // Skip what systems and editors leave around: `.DS_Store`, `._web1.json`, `.web1.json.swp`.
@@ -160,16 +168,16 @@ fn add(
         let path = directory.join(&name);
         if is_directory {
             if environment.is_none() {
-                add(&path, place, Some(&name), files, others)?;
+                add(&path, place, Some(&name), found)?;
             }
             continue;
         }
         let environment = environment.map(str::to_owned);
         match split_name(&name) {
             Some((host, _)) => {
-                files.push(HostFile { name: host.to_owned(), environment, path, is_link });
+                found.facts.push(HostFile { name: host.to_owned(), environment, path, is_link });
             }
-            None => others.push(HostFile { name, environment, path, is_link }),
+            None => found.others.push(HostFile { name, environment, path, is_link }),
         }
     }
     Ok(())
@@ -182,10 +190,11 @@ fn split_name(name: &str) -> Option<(&str, &str)> {
     is_known.then_some((host, extension))
 }
 
-/// Ansible names its files like their hosts, without an extension. Returns them all, if one is Ansible's.
+/// Takes files without an extension as Ansible's fact cache, which names each file after its host.
 ///
-/// The file of an unreachable host has no facts. It must be reported, so no file is left out.
-fn of_ansible(mut files: Vec<HostFile>, place: Place<'_>) -> Vec<HostFile> {
+/// If any file has Ansible's facts, this returns all of them, and otherwise none. The file of an unreachable host has
+/// no facts, and must stay so that it is reported.
+fn as_ansible_cache(mut files: Vec<HostFile>, place: Place<'_>) -> Vec<HostFile> {
     files.retain(|file| place.is_file(&file.path));
     for file in &files {
         let start = place.start_of(&file.path).unwrap_or_default();

@@ -1,15 +1,18 @@
-//! Reads all hosts of a site, and keeps them until their files change.
+//! [`FactsFiles`]: reads all hosts of a site, and caches them until their files change.
+//!
+//! The facts are in a [directory] with a file per host, or in an *inventory*, which is one file with any number of hosts.
 
 use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, count};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, count};
 use strata_facts::Hosts;
 use strata_lookup::Facts;
 use strata_site::parallel;
 
+use super::directory::DirectoryFiles;
 use super::input::FactsInput;
 use super::on_demand::{Deferrer, Extent, SMALL_HOST};
 use super::{Content, HostFile, Reader, directory, facts_of, named_by_file};
@@ -19,16 +22,16 @@ use crate::real;
 /// broken export breaks thousands of files in the same way.
 const MAX_REPORTED_FILES: usize = 10;
 
-/// The hosts of the facts files that were read without a message, by the path of the file.
+/// The cached hosts of each facts file. A file with a message is not cached, so that each read reports it.
 #[derive(Default)]
 pub(crate) struct FactsFiles {
     known: Mutex<HashMap<Arc<Path>, KnownFile>>,
-    /// The number of files in the latest read of a directory, and of those that it has finished.
+    /// The progress of the latest read of a directory: it has read `finished` of `wanted` files.
     wanted: AtomicUsize,
     finished: AtomicUsize,
 }
 
-/// Each state of a server has a copy of all of them, so that must be cheap.
+/// The hosts of one file. Each state of a server copies the whole cache, so a clone must be cheap.
 #[derive(Clone)]
 struct KnownFile {
     hosts: Arc<[Facts]>,
@@ -55,6 +58,7 @@ impl FactsFiles {
         (hosts, messages)
     }
 
+    /// While a directory is being read, returns the number of finished files and of all files.
     pub(crate) fn progress(&self) -> Option<(usize, usize)> {
         let finished = self.finished.load(Ordering::Relaxed);
         let wanted = self.wanted.load(Ordering::Relaxed);
@@ -92,10 +96,12 @@ impl FactsFiles {
     }
 
     fn read_directory(&self, reader: Reader<'_>, path: &Path) -> (Vec<Facts>, Diagnostics) {
-        let (files, others) = match directory::listed_with_others(path, reader.place) {
-            Ok((files, others)) => (without_copies(files, reader.environment), others),
-            Err(errors) => return (Vec::new(), errors),
-        };
+        let DirectoryFiles { facts, others } =
+            match directory::listed_with_others(path, reader.place) {
+                Ok(found) => found,
+                Err(errors) => return (Vec::new(), errors),
+            };
+        let files = without_copies(facts, reader.environment);
         let mut known = self.known();
         let new: Vec<_> = files.iter().filter(|file| !known.contains_key(&*file.path)).collect();
         let quiet_reader = reader.without_locations();
@@ -108,10 +114,8 @@ impl FactsFiles {
         });
         let mut troubled = Vec::new();
         for (file, (hosts, messages)) in new.into_iter().zip(results) {
-            known.insert(
-                (*file.path).into(),
-                KnownFile { hosts: hosts.into(), is_link: file.is_link },
-            );
+            let known_file = KnownFile { hosts: hosts.into(), is_link: file.is_link };
+            known.insert((*file.path).into(), known_file);
             if !messages.is_empty() {
                 troubled.push((file, messages));
             }
@@ -155,11 +159,12 @@ fn located(reader: Reader<'_>, mut troubled: Vec<(&HostFile, Diagnostics)>) -> V
     messages
 }
 
+/// Whether the environment of a host is the wanted one. `None` fits any environment.
 pub fn belongs(of_host: Option<&str>, wanted: Option<&str>) -> bool {
     of_host.zip(wanted).is_none_or(|(of_host, wanted)| of_host == wanted)
 }
 
-/// `listed` is the file's entry, if it is in a directory of hosts.
+/// Returns the hosts of a file, with its messages. In a directory of hosts, the `listed` entry gives the name and the environment.
 fn read_file(
     reader: Reader<'_>,
     path: &Path,
@@ -180,6 +185,7 @@ fn read_file(
     (hosts.into_iter().map(|host| reader.completed(host)).collect(), warnings)
 }
 
+/// Returns the hosts of a file, with its warnings. Large facts are [read on demand](super::on_demand).
 fn hosts_in(
     reader: Reader<'_>,
     path: &Path,
@@ -187,7 +193,7 @@ fn hosts_in(
 ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
     let input = reader.open(path)?;
     let deferrer = Deferrer::new(path, &input, reader.flavor);
-    // A host without any name is the only one, and its name comes from its facts.
+    // A host that neither a file nor a wrapper names takes its name from its facts, so these must stay in memory.
     let may_defer = |name: &Option<String>| is_in_directory || name.is_some();
     let is_usable = |hosts: &[Facts]| hosts.iter().all(|host| may_defer(&host.name));
     let input = match reader.stream(path, input, &deferrer, SMALL_HOST, is_usable)? {
@@ -218,13 +224,8 @@ fn read_whole(
     let length = bytes.len();
     let file = reader.without_locations().decode(path, bytes)?;
     // Facts get no origins, because in the source map of a site these would mean other files.
-    let read_located = || {
-        let located = match reader.sources {
-            Some(sources) => sources.add_private(file.name(), Arc::clone(file.text())),
-            None => SourceFile::without_place(file.name(), Arc::clone(file.text())).into(),
-        };
-        Hosts::read(&located, reader.flavor)
-    };
+    let read_located =
+        || Hosts::read(&reader.source_file(file.name(), Arc::clone(file.text())), reader.flavor);
     let hosts = Hosts::read(&file, reader.flavor).or_else(|_| read_located())?;
     // A host without its facts would make the data that it needs look dead.
     if let Some(empty) = hosts.warnings().iter().find(|warning| warning.code == Hosts::EMPTY) {
@@ -240,7 +241,7 @@ fn read_whole(
     Ok((hosts, warnings, length))
 }
 
-/// Prefers the files that [`directory::file`] does. A host in two environments counts twice.
+/// Keeps one file per host, with the preferences of [`directory::file`]. A host in two environments keeps both files.
 fn without_copies(mut files: Vec<HostFile>, environment: Option<&str>) -> Vec<HostFile> {
     files.retain(|file| belongs(file.environment.as_deref(), environment));
     for of_host in files.chunk_by_mut(|a, b| a.name == b.name) {

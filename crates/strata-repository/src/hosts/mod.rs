@@ -1,10 +1,12 @@
 //! Reads hosts and their facts from a file, standard input or a directory.
 //!
-//! ```text
-//! input ─► stream ─► record ─► summary ─┐
-//!    └───► strata-facts, for all but ───┴─► on_demand ─► fleet ─► site
-//!          large JSON
-//! ```
+//! A [`Reader`] passes a small file to `strata-facts` as a whole. Large JSON takes less time and memory this way:
+//!
+//! 1. [`input`] reads its bytes a block at a time, and [`stream`] finds each host's object in them.
+//! 2. `record` turns the object into a host, which keeps only a `summary` of its facts.
+//! 3. [`on_demand`] reads any other fact from the file when a lookup needs it.
+//!
+//! A *fleet* is a directory or a file with several hosts. The module `fleet` caches them, and `site` selects among them.
 
 pub mod classifier;
 pub mod directory;
@@ -28,7 +30,8 @@ use std::sync::Arc;
 use strata_codec::Document;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{
-    Code, Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean, is_short_for, one_line,
+    Code, Diagnostic, Diagnostics, SourceFile, SourceMap, count, did_you_mean, is_short_for,
+    one_line,
 };
 use strata_facts::{Host, Hosts, with_facter_names};
 use strata_lookup::Facts;
@@ -90,7 +93,6 @@ impl<'s> Reader<'s> {
         Self { limit, ..self }
     }
 
-    /// Sets the message code for read errors.
     #[must_use]
     pub(crate) const fn io_code(self, io_code: Code) -> Self {
         Self { io_code, ..self }
@@ -126,7 +128,7 @@ impl<'s> Reader<'s> {
         chosen(self.all(path)?, wanted, path, warnings)
     }
 
-    /// Like [`Self::one`], for a lookup. An inventory can have any size.
+    /// Like [`Self::one`], for a lookup. A file with many hosts is streamed, so it can have any size.
     fn one_for_hiera(
         self,
         path: &Path,
@@ -135,10 +137,8 @@ impl<'s> Reader<'s> {
     ) -> Result<Facts, Diagnostics> {
         if path.is_dir() {
             let file = directory::file(path, wanted, self.environment)?;
-            return Ok(named_by_file(
-                facts_of(self.as_written(&file, warnings)?, self.flavor),
-                &file,
-            ));
+            let host = facts_of(self.as_written(&file, warnings)?, self.flavor);
+            return Ok(named_by_file(host, &file));
         }
         let input = self.open(path)?;
         let deferrer = Deferrer::new(path, &input, self.flavor);
@@ -150,10 +150,8 @@ impl<'s> Reader<'s> {
             }
             Content::Unread(input) => {
                 let file = self.decode(path, self.bytes(path, input)?)?;
-                Ok(facts_of(
-                    chosen(Hosts::read(&file, self.flavor)?, wanted, path, warnings)?,
-                    self.flavor,
-                ))
+                let host = chosen(Hosts::read(&file, self.flavor)?, wanted, path, warnings)?;
+                Ok(facts_of(host, self.flavor))
             }
         }
     }
@@ -187,7 +185,9 @@ impl<'s> Reader<'s> {
         if self.flavor == Flavor::PsychObjects { with_clientcert(host) } else { host }
     }
 
-    /// Streams the hosts of a JSON file that is larger than `small_file`, if the caller can use them.
+    /// Streams the hosts of a JSON file that is larger than `small_file` bytes.
+    ///
+    /// Any other file stays unread. So does one whose hosts fail `is_usable`, if its start is still in the buffer.
     fn stream(
         self,
         path: &Path,
@@ -241,11 +241,15 @@ impl<'s> Reader<'s> {
     fn decode(self, path: &Path, bytes: Vec<u8>) -> Result<Arc<SourceFile>, Diagnostics> {
         let name = name(path);
         let text = strata_codec::decode(&name, bytes)?;
-        Ok(match self.sources {
+        Ok(self.source_file(&name, text))
+    }
+
+    fn source_file(self, name: &str, text: Arc<str>) -> Arc<SourceFile> {
+        match self.sources {
             // Facts can be private.
             Some(sources) => sources.add_private(name, text),
             None => SourceFile::without_place(name, text).into(),
-        })
+        }
     }
 
     fn read_error(self, path: &Path, error: ReadError) -> Diagnostics {
@@ -260,6 +264,15 @@ fn read_error(error: ReadError, name: &str, code: Code) -> Diagnostic {
     error.diagnostic(name, code, if is_damaged { "export the facts again" } else { CHECK_PATH })
 }
 
+/// Adds a note that a warning also holds for further hosts or files.
+fn with_count_of_others(warning: Diagnostic, others: usize, noun: &str) -> Diagnostic {
+    if others == 0 {
+        return warning;
+    }
+    warning.note(format!("the same holds for {}", count(others, noun)))
+}
+
+/// Returns the wanted host of a file, or its only one.
 fn chosen(
     hosts: Hosts,
     wanted: Option<&str>,
@@ -275,7 +288,7 @@ pub fn hiera_facts(host: Host) -> Facts {
     facts_of(host, Flavor::PsychObjects)
 }
 
-/// Adds Facter's names to the facts that Strata has gathered, unless they are for CCM, which has none.
+/// Adds Facter's names to the facts that Strata has gathered. CCM, whose flavor is `Goccy`, does not use these names.
 fn with_known_names(facts: &Map, flavor: Flavor) -> Map {
     if flavor == Flavor::Goccy { facts.clone() } else { with_facter_names(facts) }
 }
@@ -313,7 +326,7 @@ fn certname(host: &Facts) -> Option<String> {
     Some(trusted.as_map()?.get(Key::new("certname"))?.as_str()?.to_owned())
 }
 
-/// Sorts `web2` before `web10`.
+/// Returns a key that sorts `web2` before `web10`. Each run of digits gets its length in front.
 pub fn natural_order(name: &str) -> Vec<u8> {
     let mut key = Vec::with_capacity(2 * name.len() + 8);
     for run in name.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
@@ -361,8 +374,7 @@ pub fn new_host_note(facts: &Path, name: &str) -> Option<Diagnostic> {
 
 /// Warns of the files in a directory of facts that seem to be hosts, but are not read as such.
 pub fn skipped_files(facts: &Path) -> Option<Diagnostic> {
-    let (_, others) = directory::listed_with_others(facts, Place::Disk).ok()?;
-    directory::skipped(&others)
+    directory::skipped(&directory::listed_with_others(facts, Place::Disk).ok()?.others)
 }
 
 fn has_several_hosts(path: &Path) -> Option<bool> {

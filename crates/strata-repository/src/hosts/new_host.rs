@@ -1,16 +1,21 @@
 //! A host that does not exist yet: `--node NEW --fact role=web`, or `--like web1 --fact site=fra`.
+//!
+//! With `--like`, the new host is a copy of its *model*, here `web1`, under another name. Each `--fact` is a string on
+//! the command line, and takes the type that the fact has on other hosts. That also holds for a host that exists.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, full_name};
 use strata_lookup::Facts;
+use strata_lookup::facts::overlay;
 use strata_site::model::sample::facts_of_name;
+use strata_site::model::sample::known::{value_along, with_value};
 use strata_site::{Sample, Selection, host_label, host_name};
 use strata_value::{Entry, Key, Map, Step, Value};
 
-/// The hosts that show what a fact usually is.
+/// The most hosts to ask what a fact usually is.
 pub const MAX_COMPARED: usize = 100;
 
 /// The facts that Facter gives as booleans or numbers. This list counts only if no host has the fact.
-const OF_FACTER: [&str; 9] = [
+const TYPED_BY_FACTER: [&str; 9] = [
     "fips_enabled",
     "is_virtual",
     "memory.system.total_bytes",
@@ -52,6 +57,7 @@ impl NewHost {
         Ok(model.clone().renamed(&name, keeps_node).with_facts(facts).host())
     }
 
+    /// Returns the given name, or makes one up from that of the model.
     fn name_beside(&self, model: &str) -> String {
         match (&self.name, model.split_once('.')) {
             (Some(name), _) => name.clone(),
@@ -61,6 +67,7 @@ impl NewHost {
         }
     }
 
+    /// Copies a model, gives the copy its own name in all facts, and then adds the `facts` of the user.
     fn copy_of(&self, model: &Facts, hosts: &[Facts], facts: &Map) -> Result<Facts, Diagnostics> {
         let certname = super::certname(model).unwrap_or_else(|| host_name(model).to_owned());
         let name = self.name_beside(&certname);
@@ -81,8 +88,9 @@ impl NewHost {
             host.trusted = Some(merged(&host.trusted.unwrap_or_default(), trusted)?);
         }
         // A parameter of the classifier would hide the new fact.
-        let parameters =
-            host.parameters().map_values(|_, it| own.get(it.key).unwrap_or(&it.value).clone());
+        let parameters = host
+            .parameters()
+            .map_values(|_, entry| own.get(entry.key).unwrap_or(&entry.value).clone());
         let classes = host.classes().clone();
         overridden(host.with_classification(parameters, classes), &own)
     }
@@ -101,9 +109,9 @@ fn standard_facts(host: &Facts, name: &str) -> Result<Map, Diagnostics> {
     Ok(facts)
 }
 
-/// Returns the facts that repeat the name of each host, with the new `name`. So `backup.id: web1` becomes `web9`.
+/// Renames the facts in which every host has its own name. For a copy of `web1` named `web9`, `backup.id` becomes `web9`.
 ///
-/// Hosts such as `web` and `db` may be named after their roles. A copy keeps such a fact.
+/// Hosts may also be named after a group, as `web` is after `role: web`. The copy keeps such a fact.
 fn renamed_facts(model: &Facts, hosts: &[Facts], name: &str) -> Result<Map, Diagnostics> {
     const OF_GROUPS: [&str; 7] =
         ["environment", "group", "role", "service", "site", "stage", "tier"];
@@ -126,11 +134,8 @@ fn renamed_facts(model: &Facts, hosts: &[Facts], name: &str) -> Result<Map, Diag
         {
             continue;
         }
-        let mut fact = Value::string(format!("{}{domain}", without_domain(name)));
-        for key in keys.iter().rev() {
-            fact = Value::map(Map::from_iter([(*key, fact)]));
-        }
-        renamed = merged(&renamed, fact.as_map().expect("a fact has a name"))?;
+        let fact = Value::string(format!("{}{domain}", without_domain(name)));
+        renamed = merged(&renamed, &with_value(&Map::default(), &keys, fact))?;
     }
     Ok(renamed)
 }
@@ -139,6 +144,7 @@ fn without_domain(name: &str) -> &str {
     name.split('.').next().unwrap_or(name)
 }
 
+/// Whether the fact at a path is the name of the host, with any domain.
 fn has_own_name(host: &Facts, path: &[Key]) -> bool {
     let fact = fact_at(host, path);
     fact.as_ref().and_then(Value::as_str).map(without_domain)
@@ -147,30 +153,27 @@ fn has_own_name(host: &Facts, path: &[Key]) -> bool {
 
 /// Returns `None` for a path into a list.
 fn keys_of(steps: &[Step]) -> Option<Vec<Key>> {
-    let mut keys = Vec::new();
-    for step in steps {
-        let Step::Key(key) = step else { return None };
-        keys.push(*key);
-    }
-    Some(keys)
+    steps.iter().map(|step| if let Step::Key(key) = step { Some(*key) } else { None }).collect()
 }
 
-/// Gives each string among some facts the type that other hosts have there. A list is written with commas.
+/// Gives each string in `facts` the type that `hosts` have at its path. So `4` may become a number, and `a,b` a list.
 pub fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
-    fn shaped(value: &Value, path: &[Key], hosts: &[Facts]) -> Value {
-        if let Some(map) = value.as_map() {
-            let inner =
-                |_, entry: &Entry| shaped(&entry.value, &[path, &[entry.key]].concat(), hosts);
-            return Value::map(map.map_values(inner));
+    shaped_below(&[], facts, hosts)
+}
+
+fn shaped_below(above: &[Key], facts: &Map, hosts: &[Facts]) -> Map {
+    facts.map_values(|_, Entry { key, value, .. }| {
+        let path = &[above, &[*key]].concat();
+        if let Some(inner) = value.as_map() {
+            return Value::map(shaped_below(path, inner, hosts));
         }
         let usual = hosts.iter().take(MAX_COMPARED).find_map(|host| fact_at(host, path));
         match (value.as_str(), usual) {
             (Some(text), Some(usual)) => typed_like(text, &usual),
-            (Some(text), None) if OF_FACTER.contains(&&*dotted(path)) => scalar_in(text),
+            (Some(text), None) if TYPED_BY_FACTER.contains(&&*dotted(path)) => scalar_in(text),
             _ => value.clone(),
         }
-    }
-    facts.map_values(|_, entry| shaped(&entry.value, &[entry.key], hosts))
+    })
 }
 
 fn typed_like(text: &str, usual: &Value) -> Value {
@@ -201,15 +204,14 @@ fn dotted(path: &[Key]) -> String {
 }
 
 fn fact_at(host: &Facts, path: &[Key]) -> Option<Value> {
-    let facts = Value::map(host.along(&[path.to_vec()]).ok()?);
-    path.iter().try_fold(&facts, |value, key| value.as_map()?.get(*key)).cloned()
+    value_along(&host.along(&[path.to_vec()]).ok()?, path).cloned()
 }
 
-/// Finds a name, or the only one whose first part it is.
+/// Finds the position of a name. `web1` also finds `web1.example.com`, unless that is ambiguous.
 fn position(wanted: &str, names: &[&str]) -> Result<usize, Diagnostics> {
     let full = full_name(host_label(wanted), names.iter().copied());
     let found = names.iter().position(|name| Some(*name) == full);
-    found.ok_or_else(|| Selection::no_match(wanted, names).into())
+    found.ok_or_else(|| Selection::default().unmatched(wanted, names).into())
 }
 
 /// Returns a host as it would be in another environment.
@@ -242,12 +244,13 @@ pub(super) fn overridden(mut host: Facts, overrides: &Map) -> Result<Facts, Diag
             );
             Diagnostic::error("io", message).hint(unknown.help())
         })?;
-        own = own.iter().chain(&whole).map(|entry| (entry.key, entry.value.clone())).collect();
+        own = overlay(&own, &whole);
     }
     host.values = merged(&own, overrides)?;
     Ok(host)
 }
 
+/// Merges facts at all depths. `top` wins.
 pub fn merged(base: &Map, top: &Map) -> Result<Map, Diagnostics> {
     let merged = strata_facts::merged(&Value::map(base.clone()), &Value::map(top.clone()))
         .map_err(|why| {

@@ -42,7 +42,7 @@ pub struct Deferrer {
     path: Option<Arc<Path>>,
     is_compressed: bool,
     pub flavor: Flavor,
-    /// Takes the JSON that cannot be read again from the file. It has no name, and ends with its last host.
+    /// A temporary file for the JSON that cannot be read again from `path`. It is removed with the last of its hosts.
     temporary: OnceLock<Option<Arc<Mutex<File>>>>,
 }
 
@@ -57,9 +57,11 @@ enum JsonLocation {
     Memory(Box<str>),
 }
 
+/// The facts of one host.
 struct DeferredFacts {
     summary: Summary,
     location: JsonLocation,
+    /// The hash of the JSON, which tells whether its file has changed.
     checksum: u64,
     built: Mutex<Vec<BuiltFact>>,
 }
@@ -95,7 +97,9 @@ impl Deferrer {
         deferred(facts_of(host, self.flavor), json, summary, location)
     }
 
-    /// Frees the values of a host that had to be built. `extent` is a part of the file that has it alone.
+    /// Drops the large facts of a host that is already parsed, so that they are read again on demand.
+    ///
+    /// `extent` is the part of the file that has this host and no other.
     pub(super) fn with_values(&self, host: Host, extent: Option<Extent>) -> Facts {
         self.try_with_values(&host, extent).unwrap_or_else(|| facts_of(host, self.flavor))
     }
@@ -121,6 +125,7 @@ impl Deferrer {
         self.path.clone()
     }
 
+    /// Copies JSON to the temporary file, or else keeps it in memory.
     fn set_aside(&self, json: &str) -> JsonLocation {
         let create = || Some(Arc::new(Mutex::new(tempfile::tempfile().ok()?)));
         if let Some(file) = self.temporary.get_or_init(create)
@@ -255,7 +260,7 @@ fn parse(text: &str) -> Result<Value, UnknownFact> {
     document.map(|document| document.value).map_err(|_| UnknownFact::default())
 }
 
-/// Returns the facts as JSON, and those that JSON would change, such as a Ruby symbol.
+/// Writes facts as JSON. The map has the facts that JSON would change, such as a Ruby symbol, which must stay in memory.
 fn as_json(facts: &Map, flavor: Flavor) -> Option<(String, Map)> {
     let mut writable = Vec::new();
     let mut others = Vec::new();

@@ -1,4 +1,4 @@
-//! Facts files on the disk, or in a revision.
+//! [`Place`]: lets the [`Reader`](super::Reader) list and open facts files on the disk and in a git revision alike.
 
 use std::fs;
 use std::io::{self, Read as _};
@@ -9,6 +9,7 @@ use strata_files::{Entries, FileError, Files};
 
 use super::input::FactsInput;
 
+/// Where facts files are. The disk does not go through [`Files`], because that reads only whole files.
 #[derive(Clone, Copy)]
 pub enum Place<'f> {
     Disk,
@@ -85,6 +86,7 @@ impl Place<'_> {
     }
 }
 
+/// Converts a result of [`Files`] to one of I/O, where a missing file is an error.
 fn found<T>(result: Result<Option<T>, FileError>) -> io::Result<T> {
     result.map_err(|error| io::Error::other(error.message))?.ok_or(io::ErrorKind::NotFound.into())
 }

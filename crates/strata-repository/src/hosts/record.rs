@@ -1,8 +1,8 @@
 //! Reads a *record*, one JSON object of a facts file, as a host. If possible, it does not build the facts.
 //!
-//! Only `strata-facts` knows the forms of wrappers. So for `{"certname": "web1", "facts": {…60 KB…}}`,
-//! it gets `{"certname": "web1", "facts": {"*":0}}` to read. If the result is a host with the one fact `*`,
-//! then the part that was cut out has the facts.
+//! A *wrapper* is an object around the facts, such as `{"certname": "web1", "facts": {…60 KB…}}`. Only `strata-facts`
+//! knows the forms of wrappers. So it gets this record with a stand-in for the largest member:
+//! `{"certname": "web1", "facts": {"*":0}}`. If the result is a host with the one fact `*`, that member has the facts.
 
 use strata_codec::json::outline::{Member, Members, Outline};
 use strata_codec::yaml::Flavor;
@@ -15,7 +15,7 @@ use super::facts_of;
 use super::on_demand::{Deferrer, Extent, SMALL_HOST};
 use super::summary::{Summary, has_escaped_name};
 
-/// A wrapper, the facts, and the entries of each fact.
+/// The depth of the outline of a record: a wrapper, the facts, and the entries of each fact.
 const LEVELS: u32 = 3;
 
 const STAND_IN_NAME: &str = "*";
@@ -52,6 +52,7 @@ pub(super) fn read(
     Ok((facts, length))
 }
 
+/// Makes a host whose facts stay JSON until they are needed. Returns `None` if they must be parsed now.
 fn without_building(
     text: &str,
     members: &Members<'_>,
@@ -66,13 +67,14 @@ fn without_building(
     } else {
         (Host::default(), 0..text.len(), members.clone())
     };
-    // A factset has `href` and a list in place of the facts.
-    let is_factset = facts.clone().any(|member| &text.as_bytes()[member.name] == b"href");
-    // Facts that Strata has gathered get Facter's names, which are computed from `host.info`.
-    let is_gathered = facts.clone().any(|member| {
-        &text.as_bytes()[member.name] == b"host" && text[member.value].starts_with('{')
-    });
-    if is_factset || is_gathered {
+    // A factset of `PuppetDB` has `href`, and a list in place of the facts. Facts that Strata has gathered have the
+    // map `host`, from which Facter's names must be computed.
+    let needs_parsing = |member: Member<'_>| match &text.as_bytes()[member.name] {
+        b"href" => true,
+        b"host" => text[member.value].starts_with('{'),
+        _ => false,
+    };
+    if facts.clone().any(needs_parsing) {
         return None;
     }
     let extent = Extent { offset: offset + range.start as u64, length: range.len() };

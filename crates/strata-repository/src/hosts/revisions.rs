@@ -3,8 +3,8 @@
 //! A comparison needs the same hosts in the same order on both sides. So each side gets the hosts of both, with its
 //! own facts for them, and the ledger learns which side really has a host.
 //!
-//! The first export of facts only describes the hosts that were there. So a revision without facts takes those of the
-//! other side.
+//! If a revision has no facts, both sides take the hosts of the working tree. The first export of facts adds no
+//! host: it only describes those that were there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -14,8 +14,9 @@ use strata_diagnostics::Diagnostics;
 use strata_files::{DiffSide, Files, OldAndNew};
 use strata_lookup::Facts;
 use strata_site::diff::{Evidence, Ledger, is_document};
+use strata_site::model::sample::known::with_value;
 use strata_site::{AnyFleet, HostId, host_name};
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map};
 
 use super::new_host::merged;
 use super::{FactsFiles, Place, natural_order};
@@ -26,7 +27,7 @@ pub struct RevisionHosts {
     pub hosts: OldAndNew<Arc<[Facts]>>,
     /// Where the facts of each side are.
     pub files: OldAndNew<Arc<dyn Files>>,
-    /// The hosts whose facts differ, each with the side that has it if the other does not.
+    /// The hosts whose facts differ. A new or a retired host has the only side on which it exists.
     differing: BTreeMap<HostId, Option<DiffSide>>,
     /// The changed files of facts.
     changed: Vec<String>,
@@ -39,7 +40,7 @@ type Pair = OldAndNew<Option<Facts>>;
 type Identity = (Vec<u8>, Option<String>);
 
 impl OpenSite {
-    /// Returns `None` if the hosts of the working tree stand for both sides.
+    /// Reads and pairs the hosts of both sides. Returns `None` if the hosts of the working tree stand for both.
     pub fn hosts_of_revisions(&self, sides: &Sides) -> Result<Option<RevisionHosts>, Diagnostics> {
         let working = self.hosts()?;
         let facts = real(self.facts_path()?);
@@ -94,7 +95,7 @@ impl OpenSite {
         hosts.iter().filter_map(|host| own.get(&identity(host)).copied().cloned()).collect()
     }
 
-    /// Returns positions. A condition may hold only before or only after a fact changes.
+    /// Returns the positions of the selected hosts. Either side counts, because `--where` may read a fact that changes.
     pub fn selected_on_either_side(
         &self,
         hosts: &OldAndNew<Arc<[Facts]>>,
@@ -110,7 +111,7 @@ impl OpenSite {
         }
     }
 
-    /// Returns `None` if a revision has no facts. Broken ones count as none, so that their repair can be compared.
+    /// Reads the hosts of a revision, if it has any. Broken facts count as none, so that their repair can be compared.
     fn hosts_in(&self, known: &FactsFiles, files: &dyn Files) -> Option<Arc<[Facts]>> {
         let environment = self.own_environment();
         let (hosts, messages) =
@@ -120,7 +121,10 @@ impl OpenSite {
         if hosts.is_empty() { None } else { Some(hosts) }
     }
 
-    /// A host must have the same tree on both sides. So one that moves is retired in one tree, and new in another.
+    /// Returns the function by which the hosts of two sides are paired.
+    ///
+    /// The environment counts if two hosts share a name, or if each environment has its own Hiera tree. A pair must
+    /// read one tree, so a host that moves is retired in one environment and new in another.
     fn identity_among(&self, hosts: OldAndNew<&[Facts]>) -> impl Fn(&Facts) -> Identity + use<> {
         let has_twins =
             hosts.iter().any(|all| all.windows(2).any(|pair| pair[0].name == pair[1].name));
@@ -133,37 +137,37 @@ impl OpenSite {
 }
 
 impl RevisionHosts {
-    /// Closes the changed files of facts, and tells the ledger which hosts are new, retired or described anew.
+    /// Closes the changed files of facts, and tells the ledger which hosts are new, retired or have other facts.
     pub fn enter_in(&self, ledger: &mut Ledger<'_>, fleets: OldAndNew<&dyn AnyFleet>) {
         for path in &self.changed {
             ledger.close(path, Evidence::Compared);
         }
         for (&host, &only_side) in &self.differing {
             let shown = OldAndNew::from_fn(|side| {
-                (only_side != Some(side.other()))
-                    .then(|| facts_of_levels(fleets[side], host, fleets))
+                let has_host = only_side.is_none_or(|only| only == side);
+                has_host.then(|| facts_of_levels(fleets[side], host, fleets))
             });
             ledger.set_saved_facts(host, shown);
         }
     }
 }
 
-/// Returns the facts of a host that choose a level on both sides. Others may be private, or differ with each export.
+/// Returns the facts of a host that the levels of both sides read, such as `role` for `roles/%{facts.role}.yaml`.
+///
+/// A diff shows only these, because other facts may be private, or differ with each export.
 fn facts_of_levels(fleet: &dyn AnyFleet, host: HostId, both: OldAndNew<&dyn AnyFleet>) -> Map {
     let mut facts = Map::default();
     for name in both.new.variables().into_iter().filter(|name| both.old.variables().contains(name))
     {
         let Some(value) = fleet.variable(host, name) else { continue };
         let path = name.trim_start_matches("::").trim_start_matches("facts.");
-        let nested = path
-            .rsplit('.')
-            .fold(value, |value, step| Value::map(Map::from_iter([(Key::new(step), value)])));
-        let more = nested.as_map().expect("a path has a step");
-        facts = merged(&facts, more).unwrap_or(facts);
+        let path: Vec<_> = path.split('.').map(Key::new).collect();
+        facts = merged(&facts, &with_value(&Map::default(), &path, value)).unwrap_or(facts);
     }
     facts
 }
 
+/// Gives both sides all hosts. A side that lacks a host takes its facts from the other side.
 fn hosts_of(pairs: &[Pair]) -> OldAndNew<Arc<[Facts]>> {
     OldAndNew::from_fn(|side| pairs.iter().map(|pair| on_side(pair, side).clone()).collect())
 }

@@ -96,7 +96,7 @@ impl Summary {
     }
 }
 
-/// Whether the name of any member has a backslash. Those are rare, so one search passes most members.
+/// Whether the name of any member has a backslash. Backslashes are rare, so one search covers many members.
 pub(super) fn has_escaped_name(json: &str, members: &Members<'_>) -> bool {
     let mut backslash = 0;
     for Member { name, .. } in members.clone() {
@@ -157,9 +157,6 @@ fn value_of<'t>(text: &'t str, heading: &[&str]) -> Option<(&'t str, &'t str)> {
     let heading = heading.concat();
     let start = memmem::find_iter(text.as_bytes(), &heading).last()? + heading.len();
     let rest = &text[start..];
-    Some(
-        rest.split_at(
-            memchr::memchr(BEFORE_NAME.as_bytes()[0], rest.as_bytes()).unwrap_or(rest.len()),
-        ),
-    )
+    let end = memchr::memchr(BEFORE_NAME.as_bytes()[0], rest.as_bytes());
+    Some(rest.split_at(end.unwrap_or(rest.len())))
 }

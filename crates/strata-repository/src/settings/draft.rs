@@ -1,4 +1,4 @@
-//! The parts of a first site file that the kinds share.
+//! Writes the parts of a new `strata.toml` that all kinds share, for `strata init`.
 
 use std::path::Path;
 
@@ -10,6 +10,7 @@ pub fn site_table(settings: &str, directory: &Path, example_key: &str) -> String
     format!("[site]\n{settings}\n\n{comment}\n{facts}\n\n{}", common_settings(example_key))
 }
 
+/// Returns the usual name under which a directory has facts.
 pub fn facts_in(directory: &Path) -> Option<&'static str> {
     let names = ["facts", "facts.json", "facts.yaml", "facts.yml"];
     names.into_iter().find(|name| directory.join(name).exists())

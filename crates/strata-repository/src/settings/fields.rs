@@ -5,7 +5,7 @@ use toml_span::value::Key;
 
 use super::SettingsReader;
 
-/// The settings of a table. Those that nobody asks for are unknown, and the others are the suggestions for them.
+/// The settings of a table. A setting that is still `unread` at the end is an error, which suggests a `known` name.
 pub struct Fields<'r, 'f, 'v> {
     reader: &'r mut SettingsReader<'f>,
     unread: Vec<(&'v Key<'v>, &'v Value<'v>)>,

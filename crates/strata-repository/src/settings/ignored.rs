@@ -1,4 +1,6 @@
-//! `diff.ignore` in a site file: the files that no site reads, and that no host gets by other means either.
+//! `diff.ignore` in a site file: globs for the files that affect no host.
+//!
+//! A diff names the changed files that no site reads. It leaves these out.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -9,7 +11,7 @@ use strata_files::path;
 use toml_span::Value;
 
 use super::Settings;
-use super::read::SettingsReader;
+use super::read::{SettingsReader, compiled};
 
 impl SettingsReader<'_> {
     /// Reads the table `[diff]`.
@@ -21,12 +23,10 @@ impl SettingsReader<'_> {
         let mut globs = Vec::new();
         for text in self.owned_strings(value) {
             let clean = path::clean(text.trim_matches('/'));
-            match GlobBuilder::new(&clean).literal_separator(true).build() {
-                Ok(glob) => globs.push(glob.compile_matcher()),
-                Err(error) => {
-                    let message = format!("invalid glob: {}", error.kind());
-                    self.error(value.span, &message, "write a path, with `*` for any characters");
-                }
+            let hint = "write a path, with `*` for any characters";
+            match compiled(GlobBuilder::new(&clean).literal_separator(true)) {
+                Ok(glob) => globs.push(glob),
+                Err(why) => self.error(value.span, &why, hint),
             }
         }
         globs

@@ -2,19 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::real;
-use crate::shortened;
+use crate::{real, shortened};
 use strata_diagnostics::{Diagnostics, SourceMap};
 
 use super::{Settings, find};
 
 impl Settings {
-    /// Exchanges the settings of the working directory for those of a directory or a file that the user has named. The first of these applies:
+    /// Returns the settings for a path that the user has named. `self` is the site file of the working directory.
     ///
-    /// 1. The site file of the working directory, if the path is its project. Several sites can share one root module.
-    /// 2. The nearest site file at or above the path. One that is also above the working directory must have
-    ///    the path as its project, because the user's own site is nearer.
-    /// 3. The site file of the working directory.
+    /// The nearest site file at or above the path wins, but `self` stays in two cases:
+    ///
+    /// * `self` names the path as its project. Several sites can share one root module.
+    /// * The nearest file is also above the working directory, and does not name the path as its project.
     pub fn for_path(self, path: &Path, sources: &SourceMap) -> Result<Self, Diagnostics> {
         let Some(home) = nearest_home(path) else { return Ok(self) };
         if self.is_in(&home) || self.names(path) {
@@ -30,13 +29,14 @@ impl Settings {
         self.file().and_then(Path::parent).is_some_and(|home| real(home) == real(directory))
     }
 
+    /// Whether the settings of some kind have this path as their project.
     fn names(&self, path: &Path) -> bool {
         let path = real(path);
         self.of_kinds.iter().flat_map(|part| part.site_paths()).any(|named| real(named) == path)
     }
 }
 
-/// Returns the directory of the nearest site file. An address and standard input have none.
+/// Returns the directory of the nearest site file. A URL and standard input have none.
 fn nearest_home(path: &Path) -> Option<PathBuf> {
     let directory = if path.metadata().ok()?.is_dir() { path } else { path.parent()? };
     Some(shortened(&find(directory, Settings::FILE_NAME)?))

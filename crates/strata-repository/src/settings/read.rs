@@ -1,8 +1,10 @@
-//! Reads the TOML of a site file.
+//! Reads the TOML of a site file, `strata.toml`, into [`Settings`].
+//!
+//! This module reads the settings that all kinds share. Each kind then gets the [`SettingsReader`] for its own.
 
 use std::path::{Path, PathBuf};
 
-use globset::{Glob, GlobBuilder, GlobMatcher};
+use globset::{GlobBuilder, GlobMatcher};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
 use strata_files::path::PathExt as _;
 use strata_site::lint::{self, Rule};
@@ -17,16 +19,17 @@ use crate::Kinds;
 pub struct SettingsReader<'a> {
     file: &'a SourceFile,
     root: &'a Value<'a>,
-    /// That of the file.
+    /// The directory of the file, at which its paths start.
     pub directory: &'a Path,
     /// The settings that some kind has in the table `[site]`.
     pub site_settings: Vec<&'static str>,
     errors: Diagnostics,
     lint: lint::Settings,
+    /// Unknown rules and invalid globs in `[lint]`. Unlike `errors`, they do not keep the file from loading.
     lint_errors: Diagnostics,
 }
 
-/// `directory` is that of the file.
+/// Reads the site file of a directory.
 pub(super) fn read(
     kinds: Kinds,
     file: &SourceFile,
@@ -124,12 +127,9 @@ impl<'a> SettingsReader<'a> {
     fn name_globs(&mut self, value: &Value<'_>) -> Vec<GlobMatcher> {
         let mut globs = Vec::new();
         for (text, span) in self.strings(value) {
-            match GlobBuilder::new(text).case_insensitive(true).build() {
-                Ok(glob) => globs.push(glob.compile_matcher()),
-                Err(error) => {
-                    let message = format!("invalid glob: {}", error.kind());
-                    self.error(span, &message, "write a name, with `*` for any characters");
-                }
+            match compiled(GlobBuilder::new(text).case_insensitive(true)) {
+                Ok(glob) => globs.push(glob),
+                Err(why) => self.error(span, &why, "write a name, with `*` for any characters"),
             }
         }
         globs
@@ -154,10 +154,9 @@ impl<'a> SettingsReader<'a> {
     fn allow(&mut self, rule: &Key<'_>, globs: &Value<'_>) {
         let rule = self.rule(&rule.name, rule.span);
         for (glob, span) in self.strings(globs) {
-            match Glob::new(glob) {
-                Ok(glob) => self.lint.allow.extend(rule.map(|rule| (rule, glob.compile_matcher()))),
-                Err(error) => {
-                    let message = format!("invalid glob: {}", error.kind());
+            match compiled(&GlobBuilder::new(glob)) {
+                Ok(glob) => self.lint.allow.extend(rule.map(|rule| (rule, glob))),
+                Err(message) => {
                     let hint = "write a key, with `*` for any characters";
                     self.lint_errors.push(self.diagnostic(span, &message, hint));
                 }
@@ -186,23 +185,20 @@ impl<'a> SettingsReader<'a> {
     }
 
     pub fn strings<'v>(&mut self, value: &'v Value<'_>) -> Vec<(&'v str, Span)> {
-        if value.as_array().is_none() {
+        let Some(items) = value.as_array() else {
             self.error(value.span, "expected a list of strings", "write `[\"one\", \"two\"]`");
-        }
-        value
-            .as_array()
-            .into_iter()
-            .flatten()
-            .filter_map(|item| Some((self.string(item)?, item.span)))
-            .collect()
+            return Vec::new();
+        };
+        items.iter().filter_map(|item| Some((self.string(item)?, item.span))).collect()
     }
 
     pub fn entries<'v, 't>(&mut self, value: &'v Value<'t>) -> Vec<(&'v Key<'t>, &'v Value<'t>)> {
-        if value.as_table().is_none() {
+        let Some(table) = value.as_table() else {
             let hint = "start it with a header in single brackets, such as `[site]`";
             self.error(value.span, "expected a table", hint);
-        }
-        value.as_table().into_iter().flatten().collect()
+            return Vec::new();
+        };
+        table.iter().collect()
     }
 
     pub fn tables<'v, 't>(&mut self, value: &'v Value<'t>, hint: &str) -> &'v [Value<'t>] {
@@ -230,6 +226,12 @@ impl<'a> SettingsReader<'a> {
             .hint(hint)
             .at(self.file.span(span.start..span.end), "")
     }
+}
+
+/// Compiles a glob. The error is a message for the user.
+pub(super) fn compiled(glob: &GlobBuilder<'_>) -> Result<GlobMatcher, String> {
+    let glob = glob.build().map_err(|error| format!("invalid glob: {}", error.kind()))?;
+    Ok(glob.compile_matcher())
 }
 
 /// Finds a rule of `lint`. The error is help for the user.

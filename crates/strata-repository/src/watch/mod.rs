@@ -1,4 +1,4 @@
-//! Notices changes to a site's files.
+//! Notices changes to a site's files, for the explorer and the language server.
 //!
 //! The system watches directories, not paths. Take the path `current/puppet`, where `current` is a
 //! link to `releases/7`, all below `/srv`. Its content can change in three ways, and each needs a watch:
@@ -61,12 +61,11 @@ pub struct Watcher {
     has_warned_of_limit: bool,
     /// The time of the last report. The caller has read the files since then.
     since: SystemTime,
-    /// The paths that changed after that, but before they were watched.
+    /// The paths that changed after `since`, but before they were watched.
     missed: BTreeSet<PathBuf>,
 }
 
 impl Watcher {
-    /// Creates a watcher without paths.
     pub fn new() -> Result<Self, Diagnostics> {
         let (sender, events) = channel();
         let spare_sender = sender.clone();
@@ -196,7 +195,7 @@ impl Watcher {
         }
     }
 
-    /// The caller may have read a path before it was watched. Only its time tells of a change since.
+    /// Remembers a path that has changed before its watch began. Only its modification time can tell that.
     fn note_if_missed(&mut self, path: PathBuf) {
         let modified = path.symlink_metadata().and_then(|metadata| metadata.modified());
         if modified.is_ok_and(|time| (self.since..=SystemTime::now()).contains(&time)) {
@@ -209,6 +208,7 @@ impl Watcher {
         path.ancestors().find(|above| self.roots.contains(*above))
     }
 
+    /// Polls a path if `result` says that the system has no watch left for it.
     fn poll_at_limit(&mut self, path: &Path, result: notify::Result<()>) -> notify::Result<()> {
         if result.as_ref().is_err_and(is_limit) {
             self.poller.add(path);
@@ -238,7 +238,9 @@ impl Watcher {
         }
     }
 
-    /// A recursive watch stops at a directory that it may not read, such as that of the private keys.
+    /// Watches all below a directory.
+    ///
+    /// A recursive watch fails at an unreadable directory, such as one with private keys. Then each child gets its own.
     fn watch_tree(&mut self, directory: &Path) -> notify::Result<()> {
         match self.watch(directory, RecursiveMode::Recursive) {
             Err(notify::Error { kind: notify::ErrorKind::Io(error), .. })
@@ -340,19 +342,17 @@ fn is_limit(error: &notify::Error) -> bool {
 }
 
 fn warning(error: &notify::Error) -> Diagnostics {
+    let warning = |message| Diagnostic::warning("serve-watch", message);
+    if is_limit(error) {
+        let message = "the limit on watches is reached, so changes show with a delay";
+        let hint = "raise `fs.inotify.max_user_watches` with `sysctl`, and restart the server";
+        return warning(message.to_owned()).hint(hint).into();
+    }
     let message = match (&error.kind, error.paths.first()) {
-        _ if is_limit(error) => {
-            "the limit on watches is reached, so changes show with a delay".into()
-        }
         (notify::ErrorKind::Io(cause), Some(path)) => {
             format!("cannot watch `{}`: {cause}", path.display())
         }
         _ => format!("cannot watch the files: {error}"),
     };
-    let hint = if is_limit(error) {
-        "raise `fs.inotify.max_user_watches` with `sysctl`, and restart the server"
-    } else {
-        "restart the server to see changes"
-    };
-    Diagnostic::warning("serve-watch", message).hint(hint).into()
+    warning(message).hint("restart the server to see changes").into()
 }

@@ -44,7 +44,7 @@ impl Poller {
     }
 }
 
-/// What cannot be read counts as missing. Reading the site reports it.
+/// Lists all files below a root. An unreadable one counts as missing, because reading the site reports it anyway.
 fn snapshot(root: &Path) -> Snapshot {
     let mut all = Snapshot::new();
     let mut pending = vec![root.to_owned()];
@@ -55,8 +55,8 @@ fn snapshot(root: &Path) -> Snapshot {
             continue;
         }
         if path.ends_with(".git") || !path.strip_prefix(root).is_ok_and(is_noise) {
-            pending
-                .extend(path.read_dir().into_iter().flatten().flatten().map(|entry| entry.path()));
+            let entries = path.read_dir().into_iter().flatten().flatten();
+            pending.extend(entries.map(|entry| entry.path()));
         }
         all.insert(path, None);
     }
