@@ -1,4 +1,4 @@
-//! Finds the keys that `sops` encrypts for any environment.
+//! Finds the keys that `sops` encrypts for any environment. Such a key is a secret in the other environments too.
 
 use std::collections::BTreeSet;
 
@@ -6,17 +6,18 @@ use strata_site::layers::{LayeredFleet, name_of};
 use strata_site::secrets::EncryptedKeys;
 use strata_value::{Map, Value};
 
-use crate::files_of_environment;
+use crate::{files_of_environment, probe};
 
 pub(crate) fn find(fleet: &LayeredFleet) -> EncryptedKeys {
     let mut keys = EncryptedKeys::default();
     for source in fleet.table.layers.iter().filter_map(|layer| layer.source.as_ref()) {
         keys.add_file(source.name(), source.text());
     }
+    // The fleet has read only the files of the selected environments.
     let paths: BTreeSet<_> = fleet.site_hosts.iter().flat_map(files_of_environment).collect();
     for path in paths {
         if !fleet.by_file.contains_key(path)
-            && let Ok(Some(contents)) = fleet.files.read(path, strata_codec::Limits::BYTES as u64)
+            && let Some(contents) = probe::contents(&*fleet.files, path)
         {
             keys.add_file(path, &encoding_rs::UTF_8.decode(&contents).0);
         }
@@ -29,7 +30,9 @@ pub(crate) fn find(fleet: &LayeredFleet) -> EncryptedKeys {
     keys
 }
 
-/// Adds the keys that share a YAML anchor with an encrypted one. The leaves of an alias keep their origins.
+/// Adds the keys that share a YAML anchor with an encrypted key, as `b` does in `{a: &x 1, b: *x}`.
+///
+/// An alias has the origin of its anchor, so the origins show which leaves are copies.
 fn add_aliases(values: &Map, keys: &mut EncryptedKeys) {
     let marked = Value::map(values.map_values(|_, entry| keys.mark(name_of(entry), &entry.value)));
     let mut addresses = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! Says what each file of an environment does to the value at one path.
+//! Explains a lookup in plain settings: it says for each file of an environment whether its value wins, merges or is shadowed.
 
 use strata_lookup::{Dialect, LevelReport, LookupKey, Outcome, Segment};
 use strata_site::layers::{Choice, LayeredFleet, level_report};
@@ -11,7 +11,7 @@ use crate::conventions::{convention_of, helm};
 /// What one file has at a path.
 struct Written {
     value: Option<Value>,
-    /// Whether it has something other than a map there or on the way, which replaces all that is below.
+    /// Whether the file has something other than a map at the path or above it. That replaces the values of lower files.
     replaces: bool,
 }
 
@@ -26,15 +26,13 @@ fn written(values: &Map, key: &LookupKey) -> Written {
         value = value.and_then(|outer| member(outer, segment));
         replaces |= value.is_some_and(|value| !is_map(value));
     }
+    let mut value = value.cloned();
     // A path such as `env[NAME].value` has steps that the segments lack.
     if key.is_path() {
-        let part = values.get(key.root()).and_then(|root| key.dig(root, Dialect::Hiera).ok()?);
-        return Written {
-            replaces: replaces || part.as_ref().is_some_and(|part| !is_map(part)),
-            value: part,
-        };
+        value = values.get(key.root()).and_then(|root| key.dig(root, Dialect::Hiera).ok()?);
+        replaces |= value.as_ref().is_some_and(|part| !is_map(part));
     }
-    Written { value: value.cloned(), replaces }
+    Written { value, replaces }
 }
 
 fn member<'v>(value: &'v Value, segment: &Segment) -> Option<&'v Value> {
@@ -55,21 +53,19 @@ pub(crate) fn reports_on_plain_files(
     host: HostId,
     key: &LookupKey,
 ) -> Vec<LevelReport> {
-    let result = fleet
-        .result(host)
-        .as_ref()
-        .map(|values| written(values, &fleet.key_in(host, values, key)).value);
+    let written_in = |values: &Map| written(values, &fleet.key_in(host, values, key));
+    let result = fleet.result(host).as_ref().map(|values| written_in(values).value);
     let convention = convention_of(fleet, host);
     let merges_lists = convention == Some(Convention::AspNet);
     let can_merge = |value: &Value| is_map(value) || merges_lists && value.as_seq().is_some();
     let mut reports = Vec::new();
+    // Whether a higher file has replaced the value, so that lower files no longer merge into it.
     let mut is_replaced = false;
     let choices = &fleet.table.choices[host as usize];
     for (level, choice) in fleet.table.levels.iter().zip(choices).rev() {
         let Choice::Read(id) = choice else { continue };
         let layer = &fleet.table.layers[*id];
-        let Written { value, replaces } =
-            written(&layer.values, &fleet.key_in(host, &layer.values, key));
+        let Written { value, replaces } = written_in(&layer.values);
         // Helm merges the files first, and fills in the chart's defaults last. So if one file sets `a: 1` and a higher
         // one `a: {b: 2}`, the default `a.c` still counts.
         if convention == Some(Convention::Helm)
@@ -90,7 +86,7 @@ pub(crate) fn reports_on_plain_files(
                 Ok(_) => Outcome::Shadowed(own.origin()),
             },
         };
-        // In ASP.NET, nothing removes the keys below it.
+        // In ASP.NET, no value removes the keys that lower files have below it.
         is_replaced |= replaces && !merges_lists;
         let place = Some(layer.name.clone());
         reports.push(level_report(&level.template, level.origin, place, outcome));

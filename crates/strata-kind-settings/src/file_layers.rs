@@ -1,4 +1,6 @@
-//! [`FileLayers`]: reads and merges the environments whose layers are whole files.
+//! [`FileLayers`]: reads and merges the environments whose layers are whole files, for the [table](crate::table).
+//!
+//! Those are all environments except the ones of Spring and ASP.NET. For Helm, it also adds the defaults of subcharts.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -28,15 +30,16 @@ pub(crate) struct FileLayers<'h> {
     pub layers: Vec<Layer>,
     /// For each layer, what its reader has noticed.
     pub warnings: Vec<Diagnostics>,
-    /// The values of the files that an environment may read. They are `None` if the file is broken.
+    /// The values of the files that a guess [cannot place](crate::stacking). They are `None` if the file is broken.
     possible: BTreeMap<String, Option<Map>>,
-    /// By the directory of their chart.
+    /// The dependencies of each chart, by its directory.
     dependencies: BTreeMap<&'h str, Result<Rc<[Dependency]>, Diagnostics>>,
     /// The layers with the defaults of subcharts, by their file and the keys that lead to them.
     pub of_subcharts: hashbrown::HashMap<(String, Vec<Key>), LayerId>,
 }
 
 impl<'h> FileLayers<'h> {
+    /// Reads the files of all hosts in parallel. It takes a file from `parsed` if it can, and adds the others there.
     pub(crate) fn read(
         reading: &'h Reading,
         hosts: &'h [Facts],
@@ -61,7 +64,7 @@ impl<'h> FileLayers<'h> {
         let read = parallel::map_cheap(&wanted, |&((path, convention), level)| {
             match known.get(&(path.to_owned(), convention)) {
                 Some((known, warnings)) => (Layer { level, ..known.clone() }, warnings.clone()),
-                None => layer((path, convention), level, reading),
+                None => read_layer((path, convention), level, reading),
             }
         });
         for (((path, convention), _), file) in wanted.into_iter().zip(&read) {
@@ -103,7 +106,7 @@ impl<'h> FileLayers<'h> {
         (Merged { chain, values, placeholders: Vec::new() }, subcharts)
     }
 
-    /// Merges as Helm does. The first of `paths` shows the chart, and is the first of `maps`.
+    /// Merges `maps` as Helm does. `paths` are the environment's own files, and the first of them tells which chart it installs.
     fn release(&mut self, paths: &[&'h str], maps: &[Map]) -> Result<Release, Diagnostics> {
         let Reading { files, sources, .. } = self.reading;
         let Some(chart) = helm::chart_under(paths[0], &**files) else {
@@ -134,9 +137,9 @@ impl<'h> FileLayers<'h> {
         }))
     }
 
-    /// Merges an environment of Helm with further files, and also returns the contents of those.
+    /// Merges an environment of Helm as if it also had some files that a guess cannot place. Also returns their values.
     ///
-    /// A broken one gives `None`, because it fails only its own environment.
+    /// Returns `None` if one of those files is broken, because that fails only the file's own environment.
     pub(crate) fn alternative(
         &mut self,
         paths: &[&'h str],
@@ -156,7 +159,9 @@ impl<'h> FileLayers<'h> {
         Some((Alternative { files: more.files, values }, added))
     }
 
-    /// The table may lack the file, and so cannot tell that it is a secret. That is why its values get the marks.
+    /// Returns the values of a file that a guess cannot place, unless it is broken.
+    ///
+    /// If the file is a secret, this marks its values. The table may have no layer for it that could say so.
     fn possible_layer(&mut self, path: &str) -> Option<Map> {
         let file = (path, Some(Convention::Helm));
         let marked = |layer: &Layer| {
@@ -167,7 +172,7 @@ impl<'h> FileLayers<'h> {
         let ids: &BTreeMap<FileToRead<'_>, _> = &self.ids;
         let known = self.possible.entry(path.to_owned()).or_insert_with(|| match ids.get(&file) {
             Some(id) => marked(&self.layers[*id]),
-            None => marked(&layer(file, 0, self.reading).0),
+            None => marked(&read_layer(file, 0, self.reading).0),
         });
         known.clone()
     }
@@ -177,8 +182,8 @@ fn overlay_all(maps: &[Map]) -> Map {
     maps.iter().fold(Map::default(), |merged, layer| overlay(&merged, layer))
 }
 
-/// Also returns the warnings about the file.
-fn layer(
+/// Reads a file as a layer, and returns the warnings about it too. A broken file gives a layer with errors.
+fn read_layer(
     (path, convention): FileToRead<'_>,
     level: usize,
     reading: &Reading,
@@ -200,7 +205,7 @@ fn layer(
     }
 }
 
-/// A lookup names a root key by its text, as in `404.page`.
+/// Turns the root keys into strings, because a lookup such as `404.page` names its root key by a string.
 fn with_text_keys(map: Map) -> Map {
     if map.iter().all(|entry| entry.key.is_text()) {
         return map;

@@ -13,6 +13,7 @@ mod find;
 mod fleet;
 mod lint;
 mod parsed;
+mod probe;
 mod refusals;
 mod settings;
 mod site;

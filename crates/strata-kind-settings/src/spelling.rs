@@ -1,7 +1,9 @@
-//! The unquoted scalars whose spelling says more than the value that Strata reads by YAML 1.2.
+//! Finds the unquoted scalars that a program may read differently from Strata, such as `no`, `0644` and `1.10`.
 //!
-//! Readers of YAML 1.1 take some of them differently, and differ among themselves. Helm's is go-yaml 2, which has `y`
-//! and `n` but no base 60. The others stand for Ruby's Psych and Python's `yaml`.
+//! Strata reads YAML 1.2. Readers of YAML 1.1 differ from that, and among themselves. Helm's is go-yaml 2, which has `y`
+//! and `n` but no base 60. For all other programs, this module assumes Ruby's Psych or Python's `yaml`.
+//!
+//! Lint warns of such scalars, a diff notices when their spelling changes, and Spring's files are read with these rules.
 
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_files::OldAndNew;
@@ -14,11 +16,13 @@ use crate::file::is_yaml;
 /// How the two versions of YAML differ on a scalar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Difference {
+    /// YAML 1.1 reads a word such as `no` as a boolean.
     Boolean,
+    /// YAML 1.1 reads `0644` in base 8.
     Octal,
     /// Only YAML 1.1 reads it as a number.
     Number,
-    /// Only YAML 1.2 does.
+    /// Only YAML 1.2 reads it as a number, as with `1e3`.
     Text,
 }
 
@@ -32,7 +36,7 @@ fn is_long_hex(text: &str) -> bool {
 pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     whole.visit(&mut |path, value| {
-        let text = written(file, value).filter(|_| value.as_str().is_none()).unwrap_or_default();
+        let (Some(text), None) = (written(file, value), value.as_str()) else { return };
         let has_leading_zero = text.starts_with('0') && has_digits(text, 10);
         let is_octal = has_leading_zero && difference(text, false).is_some();
         if is_octal || is_lossy_name(path, text) || is_long_hex(text) {
@@ -57,12 +61,11 @@ pub(crate) fn respelled(OldAndNew { old, new }: OldAndNew<&Layer>) -> Vec<Value>
     let mut found = Vec::new();
     Value::map(new.values.clone()).visit(&mut |path, value| {
         let Some(before) = path.get(&earlier) else { return };
-        let [was, is] = [(old_file, before), (new_file, value)].map(|(file, value)| {
-            let matters =
-                |text: &&str| difference(text, false).is_some() || is_lossy_name(path, text);
-            written(file, value).filter(matters)
-        });
-        if was != is && before == value {
+        let is_fragile =
+            |text: &&str| difference(text, false).is_some() || is_lossy_name(path, text);
+        let old_text = written(old_file, before).filter(is_fragile);
+        let new_text = written(new_file, value).filter(is_fragile);
+        if old_text != new_text && before == value {
             found.push(value.clone());
         }
     });
@@ -81,26 +84,26 @@ pub(super) fn written<'f>(file: &'f SourceFile, value: &Value) -> Option<&'f str
 
 /// Whether a version or an id reads as a number with other digits, as `1.10` and `12e345` do.
 fn is_lossy_name(path: &Path, text: &str) -> bool {
-    let is_lossy = text.split_once('.').is_some_and(|(whole, fraction)| {
-        has_digits(whole, 10)
-            && has_digits(fraction, 10)
-            && fraction.len() > 1
-            && text.ends_with('0')
-    }) || has_short_exponent(text);
-    let Some(Step::Key(key)) = path.steps().last().filter(|_| is_lossy) else { return false };
+    const ENDINGS: [&str; 6] = ["version", "tag", "release", "revision", "commit", "sha"];
+    let (whole, fraction) = text.split_once('.').unwrap_or_default();
+    let is_decimal = has_digits(whole, 10) && has_digits(fraction, 10);
+    let loses_zero = is_decimal && fraction.len() > 1 && fraction.ends_with('0');
+    if !loses_zero && !has_short_exponent(text) {
+        return false;
+    }
+    let Some(Step::Key(key)) = path.steps().last() else { return false };
     let name = key.to_string().to_lowercase();
-    ["version", "tag", "release", "revision", "commit", "sha"]
-        .iter()
-        .any(|ending| name.ends_with(ending))
+    ENDINGS.iter().any(|ending| name.ends_with(ending))
 }
 
+/// Says how a reader of YAML 1.1 takes an unquoted scalar. Returns `None` if it agrees with YAML 1.2.
 pub(crate) fn difference(text: &str, is_for_helm: bool) -> Option<Difference> {
     const WORDS: [&str; 12] =
         ["yes", "Yes", "YES", "no", "No", "NO", "on", "On", "ON", "off", "Off", "OFF"];
     if WORDS.contains(&text) || is_for_helm && ["y", "Y", "n", "N"].contains(&text) {
         return Some(Difference::Boolean);
     }
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     if !unsigned.starts_with(|c: char| c.is_ascii_digit()) {
         return None;
     }
@@ -144,7 +147,7 @@ fn is_base_60(text: &str) -> bool {
 /// Matches `1e3` and `1.5e3`. YAML 1.1 needs a point and the sign of the exponent.
 fn has_short_exponent(text: &str) -> bool {
     let Some((mantissa, exponent)) = text.split_once(['e', 'E']) else { return false };
-    let digits = exponent.strip_prefix(['+', '-']).unwrap_or(exponent);
+    let digits = exponent.trim_prefix(['+', '-']);
     let is_number = has_digits(&mantissa.replacen('.', "", 1), 10) && has_digits(digits, 10);
     is_number && (digits == exponent || !mantissa.contains('.'))
 }

@@ -1,9 +1,9 @@
-//! The files of Helm that a guess cannot place.
+//! Finds the `values` files of Helm that a guessed environment may have besides its own.
 //!
 //! `values-west.yaml` and `values-batch.yaml` may be layers below `values-west-batch.yaml`, and `values-common.yaml`
 //! one below all others. Or each is an environment that stands alone. A *stray* such as `extra-values.yaml` is in no
-//! environment, and may go on top of any nearby. Only the deployment knows, so a guess leaves such files out, and
-//! doubts each value that they would change.
+//! environment, and may go on top of any nearby. Only the deployment knows, so a guess *cannot place* such files.
+//! It leaves them out, and doubts each value that they would change.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,19 +13,19 @@ use strata_lookup::Facts;
 use crate::conventions::helm;
 use crate::environments::guess::{USUAL_ENVIRONMENTS, stem};
 use crate::environments::ignored::WithoutIgnored;
-use crate::files_of_environment;
+use crate::{files_of_environment, probe};
 
 /// The names of the files that may be below all others, lowest first.
 const SHARED: [&str; 4] = ["global", "base", "shared", "common"];
 
-/// Says how to choose a reading.
+/// The help for a file that a guess cannot place.
 pub(crate) const SETTLING: &str =
     "run `strata init --stacked` if such files are layers below the others, or else `strata init`";
 
 /// The files around the guessed environments of Helm.
 pub(crate) struct Neighbors<'h> {
     files: &'h dyn Files,
-    /// The environments by the directory and the name of their own file. Each has its files from that on.
+    /// The files that each environment has on top of its base, by the directory of its own file and by its name.
     named: BTreeMap<(&'h str, &'h str), Vec<&'h str>>,
     /// The files of all environments.
     placed: BTreeSet<String>,
@@ -46,14 +46,19 @@ pub(crate) fn is_shared(name: &str) -> bool {
 }
 
 /// Lists the names of the environments that may be below one, lowest first.
+///
+/// For `eu-west-batch`, those are the [`SHARED`] names, then `eu`, `west`, `batch`, `eu-west` and `west-batch`.
 pub(crate) fn names_below(name: &str) -> Vec<&str> {
     let mut names: Vec<_> = SHARED.into_iter().take_while(|shared| *shared != name).collect();
-    // Each run of words, with the single words first.
-    let ends: Vec<_> = name.match_indices(['-', '.', '_']).map(|(end, _)| end).collect();
-    for words in 1..=ends.len() {
-        for first in 0..=ends.len() + 1 - words {
-            let start = first.checked_sub(1).map_or(0, |before| ends[before] + 1);
-            let end = ends.get(first + words - 1).copied().unwrap_or(name.len());
+    let mut starts = vec![0];
+    let mut ends = Vec::new();
+    for (separator, _) in name.match_indices(['-', '.', '_']) {
+        ends.push(separator);
+        starts.push(separator + 1);
+    }
+    ends.push(name.len());
+    for word_count in 1..ends.len() {
+        for (&start, &end) in starts.iter().zip(&ends[word_count - 1..]) {
             if !names.contains(&&name[start..end]) {
                 names.push(&name[start..end]);
             }
@@ -64,7 +69,7 @@ pub(crate) fn names_below(name: &str) -> Vec<&str> {
 
 /// Returns `west` for `chart/values-west.yaml`, and `live` for `live.values.yaml`.
 pub(crate) fn name_in(file: &str) -> Option<&str> {
-    let stem = stem(file.rsplit('/').next()?, &["yaml", "yml"])?;
+    let stem = stem(probe::file_name(file), &["yaml", "yml"])?;
     if let Some(rest) = stem.strip_prefix("values") {
         return rest.strip_prefix(['-', '.']).filter(|name| !name.is_empty() && rest != ".schema");
     }
@@ -92,7 +97,9 @@ impl<'h> Neighbors<'h> {
         Self { files, named, placed, strays: BTreeMap::new() }
     }
 
-    /// Lists each neighbor that may be right below an environment's own file, then all together, and then each stray.
+    /// Lists the additions to try for the environment with these files.
+    ///
+    /// First comes each neighbor that may be right below its own file, then all of those together, and then each stray.
     pub(crate) fn possible_layers(&mut self, paths: &[&'h str]) -> Vec<PossibleLayers> {
         let mut all = Vec::new();
         if let Some((position, name)) = own_file(paths) {
@@ -123,9 +130,8 @@ impl<'h> Neighbors<'h> {
 
     fn strays_in(&mut self, directory: &str) -> &[String] {
         self.strays.entry(directory.to_owned()).or_insert_with(|| {
-            let names = self.files.list(directory, Entries::Files).ok().flatten();
             let mut strays = Vec::new();
-            for name in names.unwrap_or_default() {
+            for name in probe::list(self.files, directory, Entries::Files) {
                 let file = path::join(directory, &name);
                 let is_placed = self.placed.contains(&path::clean(&file))
                     || helm::chart_of(&file, self.files).is_some();

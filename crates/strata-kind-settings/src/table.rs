@@ -3,8 +3,6 @@
 //! Environments differ in how many layers they have, so there are as many levels as any of them needs. The lowest
 //! levels are for the defaults of subcharts.
 
-use std::iter::repeat_n;
-
 use strata_diagnostics::{Diagnostics, Work};
 use strata_lookup::Facts;
 use strata_site::layers::{
@@ -27,7 +25,7 @@ struct Chain {
     own: Vec<LayerId>,
 }
 
-/// With `is_guess`, the names of files have given the environments.
+/// Reads and merges each environment, and collects its doubts. `is_guess` says that no site file lists the environments.
 ///
 /// It reads only the files that `parsed` lacks, and adds them there.
 pub(crate) fn read(
@@ -83,6 +81,7 @@ pub(crate) fn read(
 
     let FileLayers { mut layers, warnings, of_subcharts, .. } = files;
     let (levels, choices) = arrange(&chains);
+    // So far, the level of a layer is its position among the files of its environment. Move it above the subcharts.
     let lowest_own_level = levels.iter().take_while(|level| level.is_code).count();
     let of_subcharts: hashbrown::HashSet<_> = of_subcharts.into_values().collect();
     for (_, layer) in layers.iter_mut().enumerate().filter(|(id, _)| !of_subcharts.contains(id)) {
@@ -128,7 +127,7 @@ fn arrange(chains: &[Chain]) -> (Vec<Level>, Vec<Vec<Choice>>) {
     let mut all = Vec::new();
     for chain in chains {
         let mut choices: Vec<_> = chain.of_subcharts.iter().copied().map(Choice::Read).collect();
-        choices.extend(repeat_n(Choice::NotSearched, below - choices.len()));
+        choices.resize(below, Choice::NotSearched);
         choices.extend(chain.own.iter().copied().map(Choice::Read));
         choices.resize(levels.len(), Choice::NotSearched);
         all.push(choices);
@@ -136,7 +135,7 @@ fn arrange(chains: &[Chain]) -> (Vec<Level>, Vec<Vec<Choice>>) {
     (levels, all)
 }
 
-/// Under a convention, a result can have a root key that none of its layers has.
+/// Lists all root keys. Under a convention, a result can have one that none of its layers has.
 fn keys(
     layers: &[Layer],
     results: &[Result<Map, Diagnostics>],

@@ -4,20 +4,20 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, first_of, one_line};
-use strata_lookup::{LookupKey, Reference, Segment};
+use strata_lookup::{LookupKey, Reference};
 use strata_site::layers::LayeredFleet;
 use strata_site::model::source::span;
 use strata_site::{Doubt, HostId};
 use strata_value::{Map, Origin, Path, Step, Value};
 
-use crate::conventions::Placeholder;
 use crate::conventions::helm::values::Subchart;
+use crate::conventions::{Placeholder, names_in};
 use crate::stacking::SETTLING;
 
 /// What is not sure about one environment.
 #[derive(Default)]
 pub(crate) struct HostDoubts {
-    /// Sorted by the places of the values that need them.
+    /// Spring's placeholders, such as `${db.host}`, sorted by the places of the values that need them.
     pub placeholders: Vec<Placeholder>,
     /// The contents of the files that its [alternatives](LayeredFleet::alternatives) add.
     pub possible_layers: Vec<Map>,
@@ -44,14 +44,15 @@ impl HostDoubts {
             value.leaves().map(|(_, leaf)| leaf.origin().address()).collect();
         let mut needed = Vec::new();
         for address in addresses {
-            let start = self.placeholders.partition_point(|it| it.asked_at.address() < address);
-            needed.extend(
-                self.placeholders[start..].iter().take_while(|it| it.asked_at.address() == address),
-            );
+            let start =
+                self.placeholders.partition_point(|other| other.asked_at.address() < address);
+            let rest = self.placeholders[start..].iter();
+            needed.extend(rest.take_while(|next| next.asked_at.address() == address));
         }
         needed
     }
 
+    /// Lists the reasons why the value of a key may be different in a real run.
     pub(crate) fn about(&self, fleet: &LayeredFleet, host: HostId, key: &LookupKey) -> Vec<Doubt> {
         let mut doubts = Vec::new();
         let (true, Ok(values)) = (self.has_any(), fleet.result(host)) else { return doubts };
@@ -59,22 +60,23 @@ impl HostDoubts {
         let value = value_in(values);
         for placeholder in value.iter().flat_map(|value| self.placeholders_in(value)) {
             if placeholder.filling.is_none() {
-                doubts.push(unfilled(placeholder, key));
+                let cause = format!("${{{}}}", one_line(&placeholder.name));
+                let error =
+                    unknown(key, &format!("only a run can fill `{cause}`"), placeholder.asked_at);
+                doubts.push(Doubt::of_run(cause, error));
             }
         }
-        if let Some((_, origin)) =
-            self.computed.iter().find(|(path, _)| overlaps(path.steps(), key))
-        {
-            doubts.push(of_ruby(*origin, key));
+        if let Some((_, origin)) = self.computed.iter().find(|(path, _)| overlaps(path, key)) {
+            let error = unknown(key, "Ruby computes it when Rails starts", *origin);
+            doubts.push(Doubt::of_run("Ruby".to_owned(), error));
         }
-        // Any other value replaces the defaults, whatever they are.
-        if value
-            .as_ref()
-            .is_none_or(|it| it.as_map().is_some() || it.is_null() && !it.contains_marks())
-        {
+        // A scalar or a list replaces the defaults of a subchart, whatever they are.
+        let takes_defaults =
+            |value: &Value| value.as_map().is_some() || value.is_null() && !value.contains_marks();
+        if value.as_ref().is_none_or(takes_defaults) {
             for subchart in &self.subcharts {
-                if subchart.unknown_paths().iter().any(|path| overlaps(path.steps(), key)) {
-                    doubts.push(of_absent(subchart, key));
+                if subchart.unknown_paths().iter().any(|path| overlaps(path, key)) {
+                    doubts.push(of_absent_subchart(subchart, key));
                 }
             }
         }
@@ -98,50 +100,30 @@ impl HostDoubts {
 
     /// Lists the other keys that a value is computed from.
     pub(crate) fn references(&self, value: &Value) -> Vec<Reference> {
-        let mut references = Vec::new();
-        for placeholder in self.placeholders_in(value) {
-            let Placeholder { name, asked_at, found_at, .. } = placeholder;
-            references.push(Reference {
-                key: name.clone(),
-                asked_at: *asked_at,
-                found_at: *found_at,
-            });
-        }
-        references
+        let reference = |Placeholder { name, asked_at, found_at, .. }: &Placeholder| Reference {
+            key: name.clone(),
+            asked_at: *asked_at,
+            found_at: *found_at,
+        };
+        self.placeholders_in(value).into_iter().map(reference).collect()
     }
 }
 
-fn unfilled(placeholder: &Placeholder, key: &LookupKey) -> Doubt {
-    let cause = format!("${{{}}}", one_line(&placeholder.name));
-    let message = format!("`{}` is unknown: only a run can fill `{cause}`", one_line(key.as_str()));
-    let error = Diagnostic::error(Doubt::UNKNOWN, message).at(span(placeholder.asked_at), "");
-    Doubt::of_run(cause, error)
+fn unknown(key: &LookupKey, reason: &str, origin: Origin) -> Diagnostic {
+    let message = format!("`{}` is unknown: {reason}", one_line(key.as_str()));
+    Diagnostic::error(Doubt::UNKNOWN, message).at(span(origin), "")
 }
 
-fn of_ruby(origin: Origin, key: &LookupKey) -> Doubt {
-    let message =
-        format!("`{}` is unknown: Ruby computes it when Rails starts", one_line(key.as_str()));
-    let error = Diagnostic::error(Doubt::UNKNOWN, message).at(span(origin), "");
-    Doubt::of_run("Ruby".to_owned(), error)
-}
-
-fn of_absent(subchart: &Subchart, key: &LookupKey) -> Doubt {
-    let cause = format!("the defaults of `{}`", one_line(&subchart.dependency.name));
-    let message = format!("`{}` is unknown: the repository lacks {cause}", one_line(key.as_str()));
-    let error = Diagnostic::error(Doubt::UNKNOWN, message)
-        .at(span(subchart.dependency.origin.unwrap_or_default()), "")
-        .hint("run `helm dependency build`");
-    Doubt::of_run(cause, error)
+fn of_absent_subchart(Subchart { dependency, .. }: &Subchart, key: &LookupKey) -> Doubt {
+    let cause = format!("the defaults of `{}`", one_line(&dependency.name));
+    let origin = dependency.origin.unwrap_or_default();
+    let error = unknown(key, &format!("the repository lacks {cause}"), origin);
+    Doubt::of_run(cause, error.hint("run `helm dependency build`"))
 }
 
 /// Whether a key is at a path, below it or above it.
-fn overlaps(path: &[Step], key: &LookupKey) -> bool {
-    let segments = key.segments().iter().map(|segment| match segment {
-        Segment::Name(name) => name.to_string(),
-        Segment::Number(number) => number.to_string(),
-    });
-    let names = std::iter::once(key.root().to_string()).chain(segments);
-    path.iter().zip(names).all(|(step, name)| match step {
+fn overlaps(path: &Path, key: &LookupKey) -> bool {
+    path.steps().iter().zip(names_in(key)).all(|(step, name)| match step {
         Step::Key(key) => key.to_string() == name,
         Step::Index(index) => index.to_string() == name,
     })

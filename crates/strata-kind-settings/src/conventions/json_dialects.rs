@@ -9,6 +9,8 @@ use strata_settings::shared::yaml_value;
 use strata_site::model::source::span;
 use strata_value::{Entry, Key, Origin, Value};
 
+use super::Convention;
+
 /// Turns the syntax tree of one file into a value.
 struct TreeReader<'f> {
     file: &'f SourceFile,
@@ -21,23 +23,23 @@ pub(crate) fn is_json5(path: &str) -> bool {
     matches!(path.rsplit('.').next(), Some("json" | "jsonc" | "json5"))
 }
 
-/// Parses the JSON of ASP.NET. The values of a repeated key make a tuple.
+/// Parses the JSON of ASP.NET. If a key is repeated, its value is a tuple of all that are written.
 pub(crate) fn of_aspnet(file: &SourceFile) -> Result<Document, Diagnostics> {
-    // This reader has the grammar of .NET, but keeps only the last value of a key.
+    // Our own reader checks the grammar of .NET. It keeps only the last value of a key, so parse again below.
     let checked = json::read(file, json::Mode::Lenient, &Limits::default())?;
     if checked.value.is_null() {
         return Err(syntax_error(file, 0, "expected a map")
             .hint("write `{}` for an empty map")
             .into());
     }
-    parse(file, true)
+    parse(file, Convention::AspNet)
 }
 
 pub(crate) fn of_json5(file: &SourceFile) -> Result<Document, Diagnostics> {
-    parse(file, false)
+    parse(file, Convention::NodeConfig)
 }
 
-/// ASP.NET has only strings, so `5` and `"5"` are one value. It has `"True"` for `true`, and reads that in any case.
+/// Whether a string spells a number or a boolean. ASP.NET has only strings, so `5` equals `"5"`, and `true` equals `"True"`.
 pub(crate) fn are_equal_for_aspnet(old: &Value, new: &Value) -> bool {
     let is_text_of = |text: &Value, other: &Value| {
         let Some(text) = text.as_str() else { return false };
@@ -50,7 +52,8 @@ pub(crate) fn are_equal_for_aspnet(old: &Value, new: &Value) -> bool {
     is_text_of(old, new) || is_text_of(new, old)
 }
 
-fn parse(file: &SourceFile, is_aspnet: bool) -> Result<Document, Diagnostics> {
+fn parse(file: &SourceFile, convention: Convention) -> Result<Document, Diagnostics> {
+    let is_aspnet = convention == Convention::AspNet;
     file.hide_values();
     let options = ParseOptions { allow_missing_commas: false, ..ParseOptions::default() };
     let parsed =
@@ -93,14 +96,17 @@ impl TreeReader<'_> {
         Ok(value.at(origin))
     }
 
-    /// ASP.NET keeps the text of a number. So `1.10` stays a string, because no number is written that way.
+    /// Converts a number. ASP.NET keeps its text, so there `1.10` stays a string: as a number it would print as `1.1`.
     fn number(&self, text: &str) -> Value {
-        let is_canonical = text.contains('.')
-            && text.parse::<f64>().is_ok_and(|number| number.to_string() == text)
-            || text.parse::<i64>().is_ok_and(|number| number.to_string() == text);
-        if self.is_aspnet && !is_canonical {
+        let prints_as_written = if text.contains('.') {
+            text.parse::<f64>().is_ok_and(|number| number.to_string() == text)
+        } else {
+            text.parse::<i64>().is_ok_and(|number| number.to_string() == text)
+        };
+        if self.is_aspnet && !prints_as_written {
             return Value::string(text);
         }
+        // YAML has most of the forms of JSON5, but no negative hexadecimal numbers.
         let exact = yaml_value(text).filter(|value| value.as_f64().is_some());
         let negated = || Some(Value::int(-yaml_value(text.strip_prefix('-')?)?.as_int()?));
         exact.or_else(negated).unwrap_or_else(|| Value::float(text.parse().unwrap_or(f64::NAN)))
@@ -146,7 +152,7 @@ impl TreeReader<'_> {
     }
 }
 
-/// Adds a further value of a key.
+/// Appends a value to the tuple of those that a repeated key has so far.
 fn repeated(earlier: &Value, next: Value) -> Value {
     let mut all = match earlier.kind() {
         strata_value::Kind::Tuple(values) => values.to_vec(),

@@ -1,4 +1,6 @@
 //! Finds a key in any spelling that its framework accepts, such as `logging:loglevel` for `Logging.LogLevel`.
+//!
+//! Only Spring and ASP.NET compare names loosely. To *spell* a key is to rewrite the user's key as the files write it.
 
 use strata_diagnostics::Diagnostics;
 use strata_lookup::{Dialect, LookupKey, Segment};
@@ -7,17 +9,17 @@ use strata_site::model::HostId;
 use strata_value::{Key, Map, Value};
 
 use super::Convention;
-use super::spellings::{Spellings, split};
+use super::spellings::{SpellingIndex, split};
 use crate::fleet::SettingsForm;
 
-/// The values in which a key may have another spelling than in a question.
+/// The merged values of all environments, in which the user's key is searched.
 #[derive(Default)]
 pub(crate) struct LooseKeys {
-    /// The values of each environment that has properties.
+    /// The values of each environment of Spring or ASP.NET.
     results: Vec<(Convention, Map)>,
     /// The values of the other environments. Their root keys are never respelled.
     exact: Vec<Map>,
-    spellings: Spellings,
+    spellings: SpellingIndex,
 }
 
 /// A key in the spelling of some values.
@@ -41,7 +43,7 @@ impl LooseKeys {
         }
     }
 
-    /// Returns a key as the first environment that has it spells it.
+    /// Spells a key like the first environment that has it. Returns `None` if the key stays as it is written.
     pub(crate) fn spell(&self, written: &str) -> Option<String> {
         if self.results.is_empty() {
             return None;
@@ -55,7 +57,8 @@ impl LooseKeys {
         if is_path || self.exact.iter().any(has_root) {
             return None;
         }
-        // Spring's `logging` and ASP.NET's `Logging` stay two keys, and spelling a key again changes nothing.
+        // If an environment has the root key exactly as written, skip those that do not.
+        // So Spring's `logging` and ASP.NET's `Logging` stay two keys, and spelling a key again changes nothing.
         let is_exact = self.results.iter().any(|(_, values)| has_root(values));
         let mut partial = None;
         for (convention, values) in &self.results {
@@ -72,20 +75,14 @@ impl LooseKeys {
     }
 }
 
-/// Returns `None` if the values lack even the root key.
+/// Spells as much of a key as some values have, and keeps the rest. Returns `None` if they lack even the root key.
 fn spell(
     key: &LookupKey,
     values: &Map,
     convention: Convention,
-    spellings: &Spellings,
+    spellings: &SpellingIndex,
 ) -> Option<SpelledKey> {
-    let mut names = split(&key.root().to_string(), convention);
-    for segment in key.segments() {
-        match segment {
-            Segment::Name(name) => names.extend(split(&name.to_string(), convention)),
-            Segment::Number(number) => names.push(number.to_string()),
-        }
-    }
+    let names: Vec<_> = names_in(key).flat_map(|name| split(&name, convention)).collect();
     let (root, mut rest) = spellings.longest_match(values, &names, convention)?;
     let mut segments = vec![quoted(&root.key.to_string())];
     let mut value: &Value = &root.value;
@@ -111,6 +108,15 @@ fn spell(
     Some(SpelledKey { text: segments.join("."), is_complete: rest.is_empty() })
 }
 
+/// Lists the root and the segments of a key as strings.
+pub(crate) fn names_in(key: &LookupKey) -> impl Iterator<Item = String> {
+    let segments = key.segments().iter().map(|segment| match segment {
+        Segment::Name(name) => name.to_string(),
+        Segment::Number(number) => number.to_string(),
+    });
+    std::iter::once(key.root().to_string()).chain(segments)
+}
+
 fn quoted(name: &str) -> String {
     let is_word = name.starts_with(char::is_alphabetic)
         && name.chars().all(|c| c.is_alphanumeric() || c == '-' || c == '_');
@@ -130,7 +136,7 @@ pub(crate) fn convention_of_layer(fleet: &LayeredFleet, layer: LayerId) -> Optio
 }
 
 impl SettingsForm {
-    /// Returns a key as the result or a layer of a host spells it, under its convention. The root key stays.
+    /// Spells a key like `values`, which are the result or a layer of a host. Returns `None` if the root key would change.
     pub(crate) fn spelled_in(
         &self,
         host: HostId,

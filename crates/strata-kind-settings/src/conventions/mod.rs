@@ -2,8 +2,9 @@
 //!
 //! Spring and ASP.NET both flatten each file into *properties*, such as `db.hosts[0] = a`, and compare the names
 //! loosely. So does this module: a file is a list of [`Section`]s with properties, and `tree` merges those into the
-//! maps that the rest of Strata expects. Each section is a layer. The other frameworks merge maps, so each of their
-//! files is a layer.
+//! maps that the rest of Strata expects. [`LayerBuilder`] makes a layer of each section.
+//!
+//! The other frameworks merge maps, so [`file_layers`](crate::file_layers) makes a layer of each of their files.
 
 pub(crate) mod helm;
 pub(crate) mod json_dialects;
@@ -27,10 +28,11 @@ use strata_value::{Key, Map, Value};
 
 use crate::parsed::ParsedFiles;
 use crate::{file, files_of_environment};
-pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer};
+pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, names_in};
 pub(crate) use spring::{Placeholder, spring_environments};
-use tree::{Property, Spellings};
+use tree::{FirstSpellings, Property};
 
+/// The fact of an environment that names its convention.
 const FACT: &str = "convention";
 
 /// The code of an error for valid files with which a framework does not start.
@@ -106,7 +108,7 @@ impl Convention {
         host.values = strata_settings::shared::overlay(&host.values, &fact);
     }
 
-    /// Returns the form of a name in which all its spellings are equal.
+    /// Returns the form of a name in which all its spellings are equal. For Spring, `pool-size` and `poolSize` give `poolsize`.
     fn uniform(self, name: &str) -> String {
         match self {
             Self::Spring if name.starts_with('[') => name.to_owned(),
@@ -145,12 +147,12 @@ struct FileReader<'r> {
     sops: Option<&'r dyn DecryptSops>,
 }
 
-/// Reads each file once.
+/// The sections of the files of one convention. It reads each file once.
 struct SectionCache<'r> {
     reader: FileReader<'r>,
     convention: Convention,
     files: &'r mut SectionsByFile,
-    /// For each import that a module lacks, whether something else may supply it.
+    /// For each file that Spring imports and the resources lack, whether the class path may still have it.
     supplied_imports: BTreeMap<String, bool>,
 }
 
@@ -206,7 +208,7 @@ fn check_repeats(properties: &[Property]) -> Result<(), Diagnostics> {
     Ok(())
 }
 
-/// The readers limit the nesting, but not the separators in a key.
+/// Fails if a key such as `a.b.c` has too many parts. The readers limit only the nesting of maps.
 fn check_depth(sections: Vec<Section>) -> Result<Vec<Section>, Diagnostics> {
     for property in sections.iter().flat_map(|section| &section.properties) {
         if let Some(part) = property.path.get(Limits::DEPTH as usize) {
@@ -226,11 +228,11 @@ pub(super) struct Merged {
     pub placeholders: Vec<Placeholder>,
 }
 
-/// Adds the layers of the environments with properties to those of the others.
+/// Makes the layers of Spring and ASP.NET, and merges their environments.
 pub(super) struct LayerBuilder<'r> {
     spring: SectionCache<'r>,
     aspnet: SectionCache<'r>,
-    spellings: Spellings,
+    spellings: FirstSpellings,
     /// The layer of each section, by its file and position.
     ids: BTreeMap<(String, usize), LayerId>,
 }
@@ -242,12 +244,12 @@ impl<'r> LayerBuilder<'r> {
         Self {
             spring: SectionCache::new(reader, Convention::Spring, &mut parsed.spring),
             aspnet: SectionCache::new(reader, Convention::AspNet, &mut parsed.aspnet),
-            spellings: Spellings::default(),
+            spellings: FirstSpellings::default(),
             ids: BTreeMap::new(),
         }
     }
 
-    /// Merges one environment. `warnings` has an item for each layer.
+    /// Merges one environment. It appends the sections that are new to `layers`, and their warnings to `warnings`.
     pub(super) fn add(
         &mut self,
         host: &Facts,
@@ -277,20 +279,19 @@ impl<'r> LayerBuilder<'r> {
         if !errors.is_empty() {
             return Merged { chain, values: Err(errors), placeholders: Vec::new() };
         }
-        // Below the root, a key keeps the environment's own spelling. It matters if the program reads a map there.
+        // Unify only the root keys. The program may read a deeper key as that of a map, where its spelling matters.
         let mut all = Vec::new();
         for placed in &sections {
             all.push(self.spellings.unify(&placed.section.properties, convention, 1));
         }
-        let mut values = Ok(tree::merge(&all, convention));
-        let mut placeholders = Vec::new();
-        if let (Convention::Spring, Ok(written)) = (convention, &values) {
-            let mut resolver = spring::Resolver::new(&sections, self.spring.reader.files);
-            values = resolver.fill_all(written);
-            placeholders = resolver.placeholders;
-            placeholders.sort_by_key(|placeholder| placeholder.asked_at.address());
+        let written = tree::merge(&all, convention);
+        if convention != Convention::Spring {
+            return Merged { chain, values: Ok(written), placeholders: Vec::new() };
         }
-        Merged { chain, values, placeholders }
+        let mut resolver = spring::Resolver::new(&sections, self.spring.reader.files);
+        let values = resolver.fill_all(&written);
+        resolver.placeholders.sort_by_key(|placeholder| placeholder.asked_at.address());
+        Merged { chain, values, placeholders: resolver.placeholders }
     }
 
     fn layer(&mut self, placed: &PlacedSection, convention: Convention, level: usize) -> Layer {

@@ -18,7 +18,7 @@ use strata_value::{CapsuleData, Kind, Map, Origin, Path, Value};
 /// A tag of ERB. `<%%` only stands for `<%`.
 static TAG: LazyLock<Regex> = LazyLock::new(|| regex(r"(?s)<%[^%].*?%>"));
 
-/// What takes the place of a tag with output.
+/// Matches the word that [`without_code`] writes for a tag with output.
 static FILLER: LazyLock<Regex> = LazyLock::new(|| regex("<%=_*%>"));
 
 static OPENS_BLOCK: LazyLock<Regex> = LazyLock::new(|| {
@@ -32,9 +32,10 @@ fn regex(pattern: &str) -> Regex {
 }
 
 pub(crate) fn is_base_file(path: &str) -> bool {
-    path.rsplit('/').next() == Some("settings.yml")
+    crate::probe::file_name(path) == "settings.yml"
 }
 
+/// Parses a file without running its ERB. A string keeps the tags that it has, such as `<%= ENV["HOST"] %>`.
 pub(crate) fn parse(file: &SourceFile) -> Result<Document, Diagnostics> {
     file.hide_values();
     let masked = file.part(0, &without_code(file.text()));
@@ -89,7 +90,7 @@ fn without_code(text: &str) -> String {
     TAG.replace_all(text, mask).into_owned()
 }
 
-/// Puts the tags back into a string. They are the next ones with output after its start.
+/// Undoes [`without_code`] for one string. Its fillers stand for the first tags with output from its start on.
 fn with_code(leaf: &Value, file: &SourceFile) -> Option<Value> {
     let text = leaf.as_str().filter(|text| text.contains("<%="))?;
     let rest = file.text().get(offset(file, span(leaf.origin()))..)?;
@@ -113,7 +114,7 @@ fn blocks(text: &str) -> Vec<Range<usize>> {
     blocks
 }
 
-/// No output format has symbols, so `:info` stays as it is written. Ruby's YAML gives no other capsules.
+/// Turns a symbol such as `:info` into that string, because no output format has symbols. Only symbols are capsules here.
 fn symbol_as_string(leaf: &Value) -> Option<Value> {
     let Kind::Capsule(capsule) = leaf.kind() else { return None };
     let CapsuleData::Text(name) = &capsule.data else { return None };

@@ -1,4 +1,6 @@
-//! [`Spellings`]: finds the entry of a map that some names mean, in any of their spellings.
+//! [`SpellingIndex`]: finds the entry of a map for a part of a key, in any spelling that Spring or ASP.NET accepts.
+//!
+//! It compares the [uniform](Convention::uniform) forms of names, in which `pool-size` and `poolSize` are equal.
 
 use std::sync::{Arc, PoisonError, RwLock};
 
@@ -7,21 +9,25 @@ use strata_value::{Entry, Key, Map};
 
 use super::Convention;
 
-/// Indexes each map when it is first asked. A table asks it once for each of its keys.
+/// Indexes each map on first use, because the table of all values searches a map once for each of its keys.
 ///
-/// The key is the address of the entries. Each index keeps its map, which reserves that address.
+/// A map is identified by the memory address of its entries.
 #[derive(Default)]
-pub(super) struct Spellings(RwLock<HashMap<(usize, Convention), Arc<MapIndex>>>);
+pub(super) struct SpellingIndex(RwLock<HashMap<(usize, Convention), Arc<MapIndex>>>);
 
 struct MapIndex {
+    /// Keeps the entries alive, so that no other map gets their address.
     _map: Map,
-    /// The position of the first entry with each list of uniform names. A key such as `a.b` has two.
+    /// The position of the first entry for each list of uniform names. The key `a.b` has the list `[a, b]`.
     positions: HashMap<Vec<String>, usize>,
+    /// The length of the longest such list.
     most_names: usize,
 }
 
-impl Spellings {
-    /// Finds the entry whose key is most of the first names, and returns the other names too.
+impl SpellingIndex {
+    /// Finds the entry whose key is the longest prefix of `names`, and returns it with the remaining names.
+    ///
+    /// For `[org, acme, level]`, the key `org.acme` wins over `org`, and `[level]` remains.
     pub(super) fn longest_match<'m, 'n>(
         &self,
         map: &'m Map,
@@ -68,6 +74,7 @@ impl MapIndex {
     }
 }
 
+/// Splits a key at the separators of its framework.
 pub(super) fn split(name: &str, convention: Convention) -> Vec<String> {
     let separators: &[char] = if convention == Convention::Spring { &['.'] } else { &['.', ':'] };
     name.split(separators).map(str::to_owned).collect()

@@ -1,4 +1,4 @@
-//! Turns maps into flat properties, and merges properties into maps again.
+//! Turns the maps of Spring and ASP.NET into flat properties, and merges properties into maps again.
 //!
 //! A property can have both a value and others below it, which a map cannot express. Then those below keep their
 //! dots, and become its neighbors:
@@ -30,7 +30,7 @@ pub(super) struct NamePart {
 }
 
 impl Property {
-    /// Returns the rest of its name, if that starts with these names of Spring in their uniform spelling.
+    /// Returns the rest of the name, if it starts with `start`. Those names must be [uniform](Convention::uniform) for Spring.
     pub(super) fn below(&self, start: &[&str]) -> Option<&[NamePart]> {
         let (own, rest) = self.path.split_at_checked(start.len())?;
         let mut pairs = own.iter().zip(start);
@@ -109,12 +109,12 @@ fn flatten_into(
 
 /// The first spelling of each name among all layers, so that the layers agree on their keys.
 #[derive(Default)]
-pub(super) struct Spellings {
+pub(super) struct FirstSpellings {
     /// By the name of the convention, followed by the uniform names that lead to it.
     first: HashMap<Vec<String>, String>,
 }
 
-impl Spellings {
+impl FirstSpellings {
     /// Gives the first `depth` names of each property their first spelling.
     pub(super) fn unify(
         &mut self,
@@ -153,6 +153,7 @@ pub(super) fn merge(layers: &[Vec<Property>], convention: Convention) -> Map {
     Map::new(root.entries("", convention))
 }
 
+/// One name in the tree of the merged properties.
 #[derive(Default)]
 struct Node {
     /// The spelling of the lowest layer.
@@ -187,7 +188,9 @@ impl Node {
         node.value = Some(property.value.clone());
     }
 
-    /// Spring reads a list from its elements or from one string with commas. Either form replaces both.
+    /// Removes the list of a lower layer, if the property starts it again.
+    ///
+    /// Spring reads a list from elements such as `hosts[0]`, or from one string such as `hosts=a,b`. Either form replaces both.
     fn drop_list_replaced_by(&mut self, property: &Property) {
         let mut node = self;
         for part in &property.path {
@@ -205,7 +208,7 @@ impl Node {
     }
 
     fn drop_elements(&mut self) {
-        // Without either, the children may be those of a map such as `pages[404]`.
+        // Without the index 0 or 1, the children may be those of a map such as `pages[404]`.
         let mut starts = ["0", "1"].into_iter().filter_map(|index| self.positions.get(index));
         if starts.any(|position| self.children[*position].is_index) {
             self.children.clear();
@@ -224,6 +227,7 @@ impl Node {
         (self.children.is_empty() || !is_empty).then_some(value)
     }
 
+    /// Converts the children to the entries of a map, whose keys start with `prefix`.
     fn entries(&self, prefix: &str, convention: Convention) -> Vec<Entry> {
         let separator = if convention == Convention::Spring { '.' } else { ':' };
         let mut entries = Vec::new();

@@ -19,6 +19,7 @@ use crate::conventions::helm::{self, values::Subchart};
 use crate::diff::gaps;
 use crate::environments::PlainSite;
 use crate::fleet::doubts_of;
+use crate::probe::file_name;
 use crate::refusals::schema::schema_of;
 
 /// The changed files, with the facts needed to classify them. All paths are identities, as in [`Changes`].
@@ -56,8 +57,8 @@ impl<'a> ChangedFiles<'a> {
             paths.retain(|path| !helm::is_in_archive(path));
             for layer in &paths {
                 // Resolving only the directory gives the path of a link itself.
-                let name = layer.rsplit('/').next().unwrap_or(layer);
-                layers.insert(path::join(&revision.identity(path::parent(layer)), name));
+                layers
+                    .insert(path::join(&revision.identity(path::parent(layer)), file_name(layer)));
                 layers.insert(revision.identity(layer));
             }
         }
@@ -118,7 +119,7 @@ impl<'a> ChangedFiles<'a> {
     }
 
     fn is_chart(&self, directory: &Path) -> bool {
-        let chart_file = directory.join("Chart.yaml");
+        let chart_file = directory.join(helm::CHART_FILE);
         let chart_file = chart_file.slashed();
         self.files.old.exists(&chart_file) || self.files.new.exists(&chart_file)
     }

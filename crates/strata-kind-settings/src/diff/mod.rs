@@ -7,10 +7,10 @@ pub(crate) mod revisions;
 
 use hashbrown::HashMap;
 use strata_files::OldAndNew;
+use strata_site::HostId;
 use strata_site::diff::{Diff, Kind, Ledger};
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::{LayerComparison, WantedKeys};
-use strata_site::{HostId, Location};
 
 use crate::conventions::convention_of_layer;
 use crate::spelling::respelled;
@@ -44,13 +44,9 @@ fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_
         }
         let Some(old_layer) = old_layers.get(&layer.file) else { continue };
         for value in respelled(OldAndNew { old: old_layer, new: layer }) {
-            if let Some(address) = value.origin().address()
-                && let Some(location) = Location::at(address, fleets.new.source_map())
-            {
-                ledger.add_gap(gaps::SPELLING, location.to_string());
-            } else {
-                ledger.add_gap(gaps::SPELLING, layer.name.clone());
-            }
+            let place = fleets.new.place(value.origin());
+            let place = place.map_or_else(|| layer.name.clone(), |location| location.to_string());
+            ledger.add_gap(gaps::SPELLING, place);
         }
     }
 }

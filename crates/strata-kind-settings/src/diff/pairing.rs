@@ -7,12 +7,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::files_of_environment;
 use strata_files::{DiffSide, Files, OldAndNew};
 use strata_lookup::Facts;
+use strata_repository::hosts::natural_order;
 use strata_site::host_name;
 
-use strata_repository::hosts::natural_order;
+use crate::files_of_environment;
 
 /// One environment in both revisions.
 pub(crate) struct EnvironmentPair {
@@ -42,10 +42,8 @@ pub(super) fn pair_environments(
     new_hosts: &[Facts],
     files: &OldAndNew<Arc<dyn Files>>,
 ) -> Vec<EnvironmentPair> {
-    let mut pairs = Vec::new();
-    for host in new_hosts {
-        pairs.push(EnvironmentPair::only_in(DiffSide::New, host));
-    }
+    let mut pairs: Vec<_> =
+        new_hosts.iter().map(|host| EnvironmentPair::only_in(DiffSide::New, host)).collect();
     let index = EnvironmentIndex::of(new_hosts.iter());
     // Match the environments that keep their name first, so that no other takes their partner.
     let (same_name, others): (Vec<_>, Vec<_>) =
@@ -66,7 +64,7 @@ pub(super) fn pair_environments(
     pairs
 }
 
-pub(super) fn layers_of(host: &Facts) -> Vec<String> {
+pub(crate) fn layers_of(host: &Facts) -> Vec<String> {
     files_of_environment(host).into_iter().map(String::from).collect()
 }
 
@@ -110,6 +108,7 @@ impl<'h> EnvironmentIndex<'h> {
         }
         let keys = FileAndShortName::of(host);
         let &(position, other) = keys.iter().find_map(|key| self.by_file.get(key))?;
+        // `eu:shop` is not `us:shop`. So two names with prefixes match only if they have the same files.
         let has_prefix = |host: &Facts| host_name(host).contains(':');
         let is_same = !has_prefix(host)
             || !has_prefix(other)

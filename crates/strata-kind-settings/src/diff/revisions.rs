@@ -20,12 +20,11 @@ use super::account::ChangedFiles;
 use super::pairing::{EnvironmentIndex, EnvironmentPair, layers_of, pair_environments};
 use crate::conventions::helm;
 use crate::conventions::helm::chart::{dependencies_of, files_of};
-use crate::environments::base_alone::contents;
-use crate::environments::guess::{Base, root_keys};
-use crate::environments::{EnvironmentTable, PlainSite};
+use crate::environments::guess::Base;
+use crate::environments::{EnvironmentTable, PlainSite, SiteFiles};
 use crate::parsed::ParsedFiles;
 use crate::settings::EnvironmentTables;
-use crate::{Convention, files_of_environment, host_of_environment, stacking};
+use crate::{Convention, files_of_environment, host_of_environment, probe, stacking};
 
 /// Selects the environments to compare among those of both revisions.
 type Selector<'s> = &'s dyn Fn(Vec<Facts>) -> Result<Vec<Facts>, Diagnostics>;
@@ -58,16 +57,13 @@ impl PlainSite {
         let mut inputs = SiteInputs::default();
         if self.tables.is_empty() {
             let changed: Vec<_> =
-                sides.changes.changed.iter().filter(|it| has_values(it)).collect();
+                sides.changes.changed.iter().filter(|path| has_values(path)).collect();
+            let new_files = SiteFiles { files: &*files.new, top: "." };
             for idle in chosen.extract_if(.., |host| is_idle_chart(host, &files, &changed)) {
-                // A changed file that nothing reads may still be for this chart.
+                // A changed file that nothing reads may still be for this chart, so the chart's keys count as inputs.
                 if !changed.is_empty() {
-                    inputs.keys.extend(root_keys(
-                        &*files.new,
-                        ".",
-                        &layers_of(&idle),
-                        Some(Convention::Helm),
-                    ));
+                    let keys = new_files.root_keys(&layers_of(&idle), Some(Convention::Helm));
+                    inputs.keys.extend(keys);
                 }
             }
         }
@@ -79,19 +75,12 @@ impl PlainSite {
         let names: Vec<_> = chosen.iter().map(host_name).collect();
         let mut ledger = sides.ledger(&names, request);
         let fleets = OldAndNew { old: &*old, new: &*new };
-        ChangedFiles::new(&pairs, fleets, &files, &sides.changes).account_for_all(
-            self,
-            settings,
-            &mut ledger,
-        );
+        let changed_files = ChangedFiles::new(&pairs, fleets, &files, &sides.changes);
+        changed_files.account_for_all(self, settings, &mut ledger);
         let diff = super::diff(fleets, &compared.one_sided, ledger, request.wanted_keys());
         let mut notes = Vec::new();
-        if diff
-            .groups
-            .iter()
-            .flat_map(|group| &group.changes)
-            .any(|change| change.edit.doubt.is_some())
-        {
+        let mut changes = diff.groups.iter().flat_map(|group| &group.changes);
+        if changes.any(|change| change.edit.doubt.is_some()) {
             let message =
                 format!("the guess cannot place some `values` files; {}", stacking::SETTLING);
             notes.push(Diagnostic::info("diff-assumed", message));
@@ -141,19 +130,21 @@ impl PlainSite {
         }
         let mut hosts =
             if self.tables.is_empty() { self.hosts_on(bases) } else { self.hosts(files)?.0 };
+        // The tables were not written for this revision, so a file that only the other one has is no error.
+        let is_only_in_other =
+            |file: &str| !files.exists(file) && revisions[side.other()].exists(file);
         // The last layer is the environment's own file. In a table, it may be shared and ignored by git.
         hosts.retain(|host| match files_of_environment(host).last() {
             Some(own_file) if self.tables.is_empty() => {
                 is_in_revision(own_file, files, &sides.changes)
             }
-            Some(own_file) => files.exists(own_file) || !is_in_either(own_file, revisions),
+            Some(own_file) => !is_only_in_other(own_file),
             None => false,
         });
-        // The tables were not written for this revision, so a file that only the other one has is no error.
         for host in &mut hosts {
             let mut layers = layers_of(host);
             let count = layers.len();
-            layers.retain(|layer| files.exists(layer) || !is_in_either(layer, revisions));
+            layers.retain(|layer| !is_only_in_other(layer));
             if layers.len() < count {
                 *host = with_layers(host, &layers);
             }
@@ -166,13 +157,13 @@ fn tables_in(sides: &Sides, side: DiffSide) -> Vec<EnvironmentTable> {
     sides.settings[side].as_ref().map_or_default(EnvironmentTables::of)
 }
 
-/// Whether a guessed environment is only a chart's defaults, and no file changes that has values or a schema for it.
+/// Whether a guessed environment is only the defaults of a chart, and none of the `changed` files is for that chart.
 ///
-/// Its real values are somewhere else, so it must not count among the environments that stay as they are.
+/// The real values of such a chart are somewhere else. So the diff must not count it as an unchanged environment.
 fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>, changed: &[&String]) -> bool {
     let [base] = files_of_environment(host)[..] else { return false };
     let Some(chart) = helm::chart_of(base, &*files.new) else { return false };
-    if contents(base, &*files.old) != contents(base, &*files.new) {
+    if !probe::is_unchanged(files, base) {
         return false;
     }
     if changed.is_empty() {
@@ -193,19 +184,12 @@ fn has_values(path: &str) -> bool {
     helm::is_values_file(path) || path.ends_with(helm::SCHEMA_FILE)
 }
 
-fn is_in_either(file: &str, revisions: &OldAndNew<Arc<dyn Files>>) -> bool {
-    revisions.old.exists(file) || revisions.new.exists(file)
-}
-
 /// Returns an environment with other files, and with the same name and variables.
 fn with_layers(host: &Facts, layers: &[String]) -> Facts {
     let files = host_of_environment(host_name(host), layers).values;
-    let mut facts = Vec::new();
-    for entry in &host.values {
-        facts.push((entry.key, files.get(entry.key).unwrap_or(&entry.value).clone()));
-    }
     let mut changed = host.clone();
-    changed.values = facts.into_iter().collect();
+    changed.values =
+        host.values.map_values(|_, fact| files.get(fact.key).unwrap_or(&fact.value).clone());
     changed
 }
 

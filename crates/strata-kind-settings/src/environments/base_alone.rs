@@ -13,13 +13,13 @@ use strata_lookup::Facts;
 
 use super::PlainSite;
 use super::guess::{Base, prefixes};
-use crate::diff::pairing::EnvironmentPair;
-use crate::{files_of_environment, host_of_environment};
+use crate::diff::pairing::{EnvironmentPair, layers_of};
+use crate::{host_of_environment, probe};
 
 const NAME: &str = "(base)";
 
 impl PlainSite {
-    /// Lists the bases alone, if `--environment` has a name that a diff gives to one.
+    /// Lists the bases as environments if `name`, the argument of `--environment`, ends in `(base)`.
     pub(crate) fn bases_named(
         &self,
         name: Option<&str>,
@@ -54,20 +54,21 @@ impl PlainSite {
         pairs: &[EnvironmentPair],
         files: &OldAndNew<Arc<dyn Files>>,
     ) -> Vec<EnvironmentPair> {
-        // The name of a base may differ between the revisions, and the new one wins.
+        // Each base, with its files in either revision. Its name may differ between them, and the new one wins.
         let mut by_directory: BTreeMap<String, (Facts, BTreeSet<String>)> = BTreeMap::new();
         for side in [DiffSide::New, DiffSide::Old] {
             for host in self.bases_alone(&bases[side]) {
-                let paths: Vec<_> =
-                    files_of_environment(&host).into_iter().map(String::from).collect();
+                let paths = layers_of(&host);
                 let directory = strata_files::path::parent(&paths[0]).to_owned();
-                by_directory.entry(directory).or_insert((host, BTreeSet::new())).1.extend(paths);
+                let (_, all_paths) =
+                    by_directory.entry(directory).or_insert((host, BTreeSet::new()));
+                all_paths.extend(paths);
             }
         }
 
         let mut changed = Vec::new();
         for (host, paths) in by_directory.into_values() {
-            if paths.iter().all(|path| contents(path, &*files.old) == contents(path, &*files.new)) {
+            if paths.iter().all(|path| probe::is_unchanged(files, path)) {
                 continue;
             }
             let old = existing(&paths, &*files.old);
@@ -76,9 +77,7 @@ impl PlainSite {
             let is_lasting = !old.is_empty() && !new.is_empty()
                 || pairs.iter().any(|pair| reads_and_lasts(pair, &paths));
             let layers = OldAndNew { old: Some(old), new: Some(new) };
-            let has_environment = pairs
-                .iter()
-                .any(|pair| pair.layers.old == layers.old && pair.layers.new == layers.new);
+            let has_environment = pairs.iter().any(|pair| pair.layers == layers);
             if is_lasting && !has_environment {
                 changed.push(EnvironmentPair { host, layers });
             }
@@ -95,8 +94,4 @@ fn reads_and_lasts(pair: &EnvironmentPair, paths: &BTreeSet<String>) -> bool {
 
 fn existing(paths: &BTreeSet<String>, files: &dyn Files) -> Vec<String> {
     paths.iter().filter(|path| files.exists(path)).cloned().collect()
-}
-
-pub(crate) fn contents(path: &str, files: &dyn Files) -> Option<Vec<u8>> {
-    Some(files.read(path, strata_codec::Limits::BYTES as u64).ok()??.into_vec())
 }

@@ -1,4 +1,7 @@
-//! Turns the values that files give to the variables of a table into one binding for each environment.
+//! Decides which environments a `[[settings]]` table has, from the files that its patterns match.
+//!
+//! A *binding* gives values to some variables, such as `cluster = eu, hub = shop`. Each file has one, and so has each
+//! environment.
 //!
 //! The patterns with the most variables decide. With `{cluster}/common.yaml` and
 //! `{cluster}/{hub}.yaml`, each file of a hub is an environment. If neither of two such patterns has
@@ -27,7 +30,9 @@ pub(super) fn of_environments(
     let groups = grouped(of_files);
     let mut combined = vec![Binding::new()];
     for (variables, bindings) in &groups {
-        if !groups.keys().any(|other| other != variables && other.is_superset(variables)) {
+        let is_part_of_another =
+            groups.keys().any(|other| other != variables && other.is_superset(variables));
+        if !is_part_of_another {
             combined = join(&combined, variables, bindings)?;
         }
     }

@@ -5,15 +5,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{Convention, spring_environments};
 use strata_diagnostics::{Diagnostic, one_line};
-use strata_files::{Entries, Files, path};
+use strata_files::{Entries, path};
 use strata_value::{Key, Value};
 
-use super::Environment;
 use super::guess::{self, Base};
 use super::listed::{PLACEHOLDER, WrittenTable};
 use super::pattern::TableError;
+use super::{Environment, SiteFiles};
+use crate::probe::file_name;
+use crate::{Convention, merge_settings, spring_environments};
 
 const SPRING_FORMATS: [&str; 3] = ["yaml", "yml", "properties"];
 
@@ -43,10 +44,8 @@ const PRODUCTION: &str = "Production";
 
 /// A directory of a site, with the names of its files.
 pub(super) struct Directory<'d> {
-    pub files: &'d dyn Files,
-    /// The directory of the site.
-    pub top: &'d str,
-    /// Its path from `top`.
+    pub site: SiteFiles<'d>,
+    /// Its path from the directory of the site.
     pub path: &'d str,
     pub names: &'d [String],
 }
@@ -77,7 +76,7 @@ pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base
             unreachable!("only the files of an environment show this convention")
         }
     };
-    // The base has the files with which all environments start, up to the first that is named after one.
+    // The base is the files with which all environments start. It ends before a file such as `application-prod.yml`.
     let first = environments.values().next().into_iter().flatten();
     base.files = first.take_while(|file| !is_of_environment(file, convention)).cloned().collect();
     for files in environments.values() {
@@ -91,7 +90,7 @@ pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base
 }
 
 fn is_of_environment(file: &str, convention: Convention) -> bool {
-    let name = file.rsplit('/').next().unwrap_or(file);
+    let name = file_name(file);
     match convention {
         Convention::Spring => name.starts_with("application-"),
         Convention::AspNet => aspnet_environment(name) != Some(""),
@@ -111,15 +110,14 @@ impl Directory<'_> {
         let may_be_resources = self.path == "." || self.path.ends_with("resources");
         if may_be_resources && self.real_path().ends_with("/resources") {
             let inner = path::join(self.path, "config");
-            let names = self.files.list(&path::join(self.top, &inner), Entries::Files);
-            candidates.extend(spring_files(&inner, &names.ok().flatten().unwrap_or_default()));
+            candidates.extend(spring_files(&inner, &self.site.list(&inner, Entries::Files)));
         }
         if candidates.is_empty() || self.is_build_output_or_test() {
             return false;
         }
         let mut has_spring_key = false;
-        for file in &candidates {
-            for line in self.text(file).lines() {
+        for source in candidates.iter().filter_map(|file| self.site.source(file)) {
+            for line in source.text().lines() {
                 match line.split([':', '.', '=']).next() {
                     Some("apiVersion" | "quarkus" | "micronaut" | "ktor") => return false,
                     Some("spring") => has_spring_key = true,
@@ -135,20 +133,26 @@ impl Directory<'_> {
             && !self.is_build_output_or_test()
     }
 
+    /// Looks for `config/default.*`, and for the package `config` in the `package.json` beside that directory.
     fn is_for_node_config(&self) -> bool {
         let has_default = |name: &String| guess::stem(name, &NODE_FORMATS) == Some("default");
         if !self.names.iter().any(has_default) || !self.real_path().ends_with("/config") {
             return false;
         }
         let parent = if self.path == "." { ".." } else { path::parent(self.path) };
-        let Some(package) = self.values(&path::join(parent, "package.json")) else { return false };
+        let Some(source) = self.site.source(&path::join(parent, "package.json")) else {
+            return false;
+        };
+        let Ok((package, _)) = merge_settings(&[source.into()], None) else { return false };
         ["dependencies", "devDependencies", "peerDependencies"].iter().any(|kind| {
             let dependencies = package.get(Key::new(kind)).and_then(Value::as_map);
             dependencies.is_some_and(|names| names.get(Key::new("config")).is_some())
         })
     }
 
-    /// Builds copy the files, and git may not be there to say so. The resources of tests only work together with the main ones.
+    /// Whether the directory has the copies that a build makes, or the resources of tests.
+    ///
+    /// Git may not be there to hide the copies. The resources of tests only work together with the main ones.
     fn is_build_output_or_test(&self) -> bool {
         const PLACES: [&str; 8] = [
             "/target/classes/",
@@ -165,12 +169,14 @@ impl Directory<'_> {
     }
 
     fn spring_environments(&self, warnings: &mut Vec<Diagnostic>) -> EnvironmentFiles {
-        let located = path::join(self.top, self.path);
+        let located = self.site.locate(self.path);
+        // The text that joining puts before a name, such as `api/resources/`.
         let prefix = path::join(&located, "x");
         let prefix = prefix.strip_suffix('x').unwrap_or_default();
         let mut environments = EnvironmentFiles::new();
+        // For each source that Strata cannot read, the environments that have it.
         let mut unknown: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for environment in spring_environments(self.files, &located) {
+        for environment in spring_environments(self.site.files, &located) {
             let mut files = Vec::new();
             for file in &environment.files {
                 files.push(path::join(self.path, file.strip_prefix(prefix).unwrap_or(file)));
@@ -185,12 +191,10 @@ impl Directory<'_> {
                 [only] => format!("`{}`", one_line(only)),
                 _ => format!("{} environments", names.len()),
             };
-            let message = format!(
-                "{source} may set further values for {readers} in `{}`",
-                one_line(&located)
-            );
-            warnings
-                .push(unknown_source(message, "the results have only the files that Strata reads"));
+            let directory = one_line(&located);
+            let message = format!("{source} may set further values for {readers} in `{directory}`");
+            let note = "the results have only the files that Strata reads";
+            warnings.push(warning(message).note(note));
         }
         environments
     }
@@ -200,27 +204,24 @@ impl Directory<'_> {
         let mut shared = Vec::new();
         let mut environments = EnvironmentFiles::new();
         for name in self.names {
-            let environment = aspnet_environment(name);
-            let has_other_case =
-                |own: &str| own != PRODUCTION && own.eq_ignore_ascii_case(PRODUCTION);
-            let is_misnamed = !name.starts_with("appsettings");
-            if environment.is_some_and(|own| is_misnamed || has_other_case(own)) {
-                let file = one_line(&path::join(self.top, &path::join(self.path, name)));
-                let reader = if is_misnamed { "ASP.NET" } else { "the environment `Production`" };
-                let warning = Diagnostic::warning(
-                    "settings-unknown",
-                    format!("on Linux, {reader} does not read `{file}`"),
-                );
+            let Some(environment) = aspnet_environment(name) else { continue };
+            let file = path::join(self.path, name);
+            let mut warn_of_case = |reader: &str| {
+                let file = one_line(&self.site.locate(&file));
+                let warning = warning(format!("on Linux, {reader} does not read `{file}`"));
                 warnings.push(warning.hint("use the letter case of `appsettings.Production.json`"));
+            };
+            if !name.starts_with("appsettings") {
+                warn_of_case("ASP.NET");
+                continue;
             }
-            match environment {
-                _ if is_misnamed => {}
-                Some("") => shared.push(path::join(self.path, name)),
-                Some(own) => environments
-                    .entry(own.to_owned())
-                    .or_default()
-                    .push(path::join(self.path, name)),
-                None => {}
+            if environment != PRODUCTION && environment.eq_ignore_ascii_case(PRODUCTION) {
+                warn_of_case("the environment `Production`");
+            }
+            if environment.is_empty() {
+                shared.push(file);
+            } else {
+                environments.entry(environment.to_owned()).or_default().push(file);
             }
         }
         if !shared.is_empty() {
@@ -239,8 +240,7 @@ impl Directory<'_> {
         // This file has no values, but each environment fails if it is broken.
         let mut broken = self.node_files("custom-environment-variables");
         broken.retain(|file| {
-            guess::stem(file, &READABLE_NODE_FORMATS).is_some()
-                && guess::is_broken(self.files, self.top, file, Some(Convention::NodeConfig))
+            !is_script(file) && self.site.is_broken(file, Some(Convention::NodeConfig))
         });
         for name in self.node_environment_names() {
             let mut files = Vec::new();
@@ -248,47 +248,38 @@ impl Directory<'_> {
                 files.extend(self.node_files(stem));
             }
             files.extend_from_slice(&broken);
-            match files.iter().find(|file| guess::stem(file, &READABLE_NODE_FORMATS).is_none()) {
-                Some(script) => scripts.extend([script.clone()]),
-                None if files.is_empty() => {}
-                None => environments.extend([(name, files)]),
+            if let Some(script) = files.iter().find(|file| is_script(file)) {
+                scripts.insert(script.clone());
+            } else if !files.is_empty() {
+                environments.insert(name, files);
             }
         }
         for script in scripts {
-            let script = one_line(&path::join(self.top, &script));
+            let script = one_line(&self.site.locate(&script));
             let message =
                 format!("the environments that load `{script}` are unknown, and left out");
-            warnings.push(unknown_source(
-                message,
-                "Strata reads only JSON5, YAML and TOML, and runs no script",
-            ));
+            let note = "Strata reads only JSON5, YAML and TOML, and runs no script";
+            warnings.push(warning(message).note(note));
         }
         environments
     }
 
     fn node_environment_names(&self) -> BTreeSet<String> {
         let convention = Some(Convention::NodeConfig);
-        let base = guess::root_keys(self.files, self.top, &self.node_files("default"), convention);
+        let base_keys = self.site.root_keys(&self.node_files("default"), convention);
         let mut names = BTreeSet::new();
         for file in self.names {
             let Some(stem) = guess::stem(file, &NODE_FORMATS) else { continue };
-            let name = stem.strip_prefix("local-").unwrap_or(stem);
+            let name = stem.trim_prefix("local-");
             if ["default", "local", "custom-environment-variables"].contains(&name)
                 || file.starts_with('.')
             {
                 continue;
             }
-            let is_readable = guess::stem(file, &READABLE_NODE_FORMATS).is_some();
             // `config` often has unrelated files too.
+            let path = path::join(self.path, file);
             if guess::USUAL_ENVIRONMENTS.contains(&name)
-                || is_readable
-                    && guess::may_override(
-                        self.files,
-                        self.top,
-                        &path::join(self.path, file),
-                        &base,
-                        convention,
-                    )
+                || !is_script(file) && self.site.may_override(&path, &base_keys, convention)
             {
                 names.insert(name.to_owned());
             }
@@ -300,6 +291,7 @@ impl Directory<'_> {
         names
     }
 
+    /// Lists the files of node-config with a stem such as `default`, lowest first.
     fn node_files(&self, stem: &str) -> Vec<String> {
         let mut files = Vec::new();
         for extension in NODE_FORMATS {
@@ -311,21 +303,16 @@ impl Directory<'_> {
         files
     }
 
-    /// Returns the whole path, in which even the top of the search has its name.
+    /// Returns the absolute path, so that a directory has its real name even if it is the top of the site.
     fn real_path(&self) -> String {
-        format!("/{}", path::join(&self.files.identity(self.top), self.path).trim_end_matches("/."))
+        let top = self.site.files.identity(self.site.top);
+        format!("/{}", path::join(&top, self.path).trim_end_matches("/."))
     }
+}
 
-    fn text(&self, file: &str) -> String {
-        let source = guess::source(self.files, self.top, file);
-        source.map_or_default(|source| source.text().to_string())
-    }
-
-    fn values(&self, file: &str) -> Option<strata_value::Map> {
-        let source = guess::source(self.files, self.top, file)?;
-        let (values, _) = crate::merge_settings(&[source], None).ok()?;
-        Some(values)
-    }
+/// Whether a file of node-config is a script, or has another format that Strata cannot read.
+fn is_script(file: &str) -> bool {
+    guess::stem(file, &READABLE_NODE_FORMATS).is_none()
 }
 
 fn spring_files(directory: &str, names: &[String]) -> Vec<String> {
@@ -347,8 +334,8 @@ fn aspnet_environment(file: &str) -> Option<&str> {
     (start.eq_ignore_ascii_case("appsettings") && name != "schema").then_some(name)
 }
 
-fn unknown_source(message: String, note: &str) -> Diagnostic {
-    Diagnostic::warning("settings-unknown", message).note(note)
+fn warning(message: String) -> Diagnostic {
+    Diagnostic::warning("settings-unknown", message)
 }
 
 /// The part of a `[[settings]]` table that names a convention.
@@ -368,10 +355,10 @@ impl ConventionTable {
             let hint = "set `convention` to `spring`, `aspnet` or `node-config`";
             return Err(TableError::new("the table has no known `convention`", hint));
         };
-        let has_patterns = !(written.files.is_empty()
-            && written.exclude.is_empty()
-            && written.only.is_empty()
-            && written.always.keys().all(|variable| variable == "environment"));
+        let has_patterns = !written.files.is_empty()
+            || !written.exclude.is_empty()
+            || !written.only.is_empty()
+            || written.always.keys().any(|variable| variable != "environment");
         let (Some(directory), false) = (&written.directory, has_patterns) else {
             let hint = "give it a `directory`, and besides that only a `name`, a `schema` and `always.environment`";
             return Err(TableError::new("a table with a `convention` finds its own files", hint));
@@ -390,16 +377,14 @@ impl ConventionTable {
 
     /// Lists the environments and the warnings. `name` has a [`PLACEHOLDER`] for the name of each.
     ///
-    /// The `files` must not have those that git ignores.
+    /// `site` must hide the files that git ignores.
     pub(super) fn environments(
         &self,
         name: &str,
-        files: &dyn Files,
-        top: &str,
+        site: SiteFiles<'_>,
     ) -> (Vec<Environment>, Vec<Diagnostic>) {
-        let names = files.list(&path::join(top, &self.directory), Entries::Files);
-        let names = names.ok().flatten().unwrap_or_default();
-        let directory = Directory { files, top, path: &self.directory, names: &names };
+        let names = site.list(&self.directory, Entries::Files);
+        let directory = Directory { site, path: &self.directory, names: &names };
         let mut base = base_in(&directory, self.convention);
         let on_top = match self.convention {
             Convention::NodeConfig => directory.node_files("local"),

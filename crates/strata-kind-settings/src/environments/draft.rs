@@ -1,4 +1,6 @@
-//! Writes the guessed environments, or the patterns that the user gives, as `[[settings]]` tables of a site file, for `strata init`.
+//! Writes the `[[settings]]` tables of a new site file, for `strata init`.
+//!
+//! They come from the guessed environments, or from the patterns that the user gives.
 
 use std::path::Path;
 
@@ -9,13 +11,13 @@ use strata_repository::{Draft, disk};
 
 use super::listed::{EnvironmentTable, PLACEHOLDER, WrittenTable};
 use super::{Environment, NOUN, PlainSite, guess};
-use crate::{Convention, EnvironmentTables};
+use crate::EnvironmentTables;
 
 const HEAD: &str = "
 # Plain settings. Later files win, and variables such as `{environment}` give an environment for each file that fits.
 # A table without any is one environment, and needs a `name`.";
 
-/// A guess reports each change of a base, and a site file does not.
+/// With a guess, a diff also shows the change of a [base by itself](super::base_alone). With tables, it does not.
 const BASE_ADVICE: &str = "
 # If something runs on a base alone, name it in that table: `always = { environment = [\"live\"] }`.";
 
@@ -34,22 +36,20 @@ impl PlainSite {
             text += STACKING_ADVICE;
         }
         for (base, prefix) in bases.iter().zip(guess::prefixes(&bases)) {
+            let name = format!("{prefix}{PLACEHOLDER}");
             if let Some(convention) = base.convention {
-                text += &convention_table(&(prefix + PLACEHOLDER), convention, &base.directory);
+                let convention = quoted(convention.name());
+                let directory = quoted(&base.directory);
+                text +=
+                    &table(&name, &format!("convention = {convention}\ndirectory = {directory}"));
                 continue;
             }
             let mut own = guess::environments(std::slice::from_ref(base));
             for environment in &mut own {
                 environment.name.insert_str(0, &prefix);
             }
-            let patterns: Vec<_> = base
-                .files
-                .iter()
-                .chain(&base.patterns)
-                .chain(&base.sops_patterns)
-                .cloned()
-                .collect();
-            let name = prefix + PLACEHOLDER;
+            let mut patterns = base.files.clone();
+            patterns.extend(base.patterns.iter().chain(&base.sops_patterns).cloned());
             let written = WrittenTable {
                 name: Some(name.clone()),
                 files: patterns.clone(),
@@ -58,12 +58,12 @@ impl PlainSite {
             // Prefer one table with patterns, which also covers future environments. But the patterns may match
             // other files too, and then each environment needs its own table.
             if let Ok(general) = EnvironmentTable::new(written)
-                && have_same_files(&general.environments(&*files, self.directory())?, &own)
+                && have_same_files(&general.environments(self.files_in(&*files))?, &own)
             {
-                text += &table(&name, &patterns);
+                text += &table_of_files(&name, &patterns);
             } else {
                 for environment in &own {
-                    text += &table(&environment.name, &environment.files);
+                    text += &table_of_files(&environment.name, &environment.files);
                 }
             }
         }
@@ -76,7 +76,7 @@ impl PlainSite {
         let mut text = HEAD.to_owned();
         for given in &self.tables {
             let patterns: Vec<_> = given.files.iter().map(|file| file.text.clone()).collect();
-            text += &table(PLACEHOLDER, &patterns);
+            text += &table_of_files(PLACEHOLDER, &patterns);
         }
         Ok(Draft { description: count(hosts.len(), NOUN), tables: text, is_main: false })
     }
@@ -102,15 +102,13 @@ pub fn table_of_patterns(
     let (hosts, mut warnings) = site.hosts(&*files)?;
 
     let hint = "check the path; it starts at the working directory";
-    for (pattern, matches) in table.files.iter().zip(table.matches(&*files, site.directory())) {
+    for (pattern, matches) in table.files.iter().zip(table.matches(site.files_in(&*files))) {
         let message = format!("no file fits `{}`", one_line(&pattern.text));
-        if !pattern.has_wildcard() && !files.exists(&site.locate(&pattern.text)) {
+        let is_missing = !pattern.has_wildcard() && !files.exists(&site.locate(&pattern.text));
+        if is_missing || matches.is_empty() && hosts.is_empty() {
             return Err(error(message, hint).into());
         }
         if matches.is_empty() {
-            if hosts.is_empty() {
-                return Err(error(message, hint).into());
-            }
             warnings.push(Diagnostic::warning("site-setting", message).hint(hint));
         }
     }
@@ -124,19 +122,14 @@ fn have_same_files(listed: &[Environment], guessed: &[Environment]) -> bool {
     listed.len() == guessed.len() && listed.iter().zip(guessed).all(is_same)
 }
 
-fn convention_table(name: &str, convention: Convention, directory: &str) -> String {
-    let settings =
-        format!("convention = {}\ndirectory = {}", quoted(convention.name()), quoted(directory));
-    format!("\n[[settings]]\n{}{settings}\n", name_line(name))
+/// Writes one table. It leaves out the default name.
+fn table(name: &str, settings: &str) -> String {
+    let name =
+        if name == PLACEHOLDER { String::new() } else { format!("name = {}\n", quoted(name)) };
+    format!("\n[[settings]]\n{name}{settings}\n")
 }
 
-/// It is empty for the default name.
-fn name_line(name: &str) -> String {
-    if name == PLACEHOLDER { String::new() } else { format!("name = {}\n", quoted(name)) }
-}
-
-fn table(name: &str, files: &[String]) -> String {
-    let name = name_line(name);
+fn table_of_files(name: &str, files: &[String]) -> String {
     let files: Vec<_> = files.iter().map(|file| quoted(file)).collect();
-    format!("\n[[settings]]\n{name}files = [{}]\n", files.join(", "))
+    table(name, &format!("files = [{}]", files.join(", ")))
 }

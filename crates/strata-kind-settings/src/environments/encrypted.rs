@@ -1,26 +1,26 @@
-//! Adds a `sops` file to the environment that it is named after, such as `secrets.live.yaml` to `live`.
+//! Adds a `sops` file to the guessed environment that it is named after, such as `secrets.live.yaml` to `live`.
 
-use strata_files::{Entries, Files, path};
+use strata_files::{Entries, path};
 
+use super::SiteFiles;
 use super::guess::{self, ANY_FORMAT, Base};
 use super::listed::PLACEHOLDER;
 
-/// The name of the file has these around that of the environment.
+/// The words that may stand before and after the name of the environment.
 const PREFIXES: [&str; 5] = ["secrets", "secret", "values", "sops", "enc"];
 const SUFFIXES: [&str; 5] = ["secrets", "secret", "encrypted", "sops", "enc"];
 
 /// Puts each such file on top of its environment. It must be beside that environment's file.
-pub(super) fn add_sops_files(base: &mut Base, files: &dyn Files, top: &str) {
+pub(super) fn add_sops_files(base: &mut Base, site: SiteFiles<'_>) {
     let mut directories: Vec<_> =
         base.patterns.iter().map(|pattern| path::parent(pattern).to_owned()).collect();
     directories.dedup();
     for directory in directories {
-        let names = files.list(&path::join(top, &directory), Entries::Files);
-        for name in names.ok().flatten().unwrap_or_default() {
+        for name in site.list(&directory, Entries::Files) {
             let file = path::join(&directory, &name);
             let Some((before, environment, after)) = split_name(&name) else { continue };
             let Some(own_files) = base.environments.get(environment) else { continue };
-            if own_files.contains(&file) || !has_encrypted_settings(&file, files, top) {
+            if own_files.contains(&file) || !has_encrypted_settings(&file, site) {
                 continue;
             }
             // The guess may have taken `values.live.enc.yaml` for an environment `live.enc`.
@@ -53,9 +53,9 @@ fn split_name(name: &str) -> Option<(&str, &str, &str)> {
     Some((&name[..start], middle, &name[start + middle.len()..]))
 }
 
-/// It looks only at the text, so that a broken file stays a layer and reports its error.
-fn has_encrypted_settings(file: &str, files: &dyn Files, top: &str) -> bool {
-    let Some(source) = guess::source(files, top, file) else { return false };
+/// Judges by the text without parsing it, so that a broken file stays a layer and reports its error.
+fn has_encrypted_settings(file: &str, site: SiteFiles<'_>) -> bool {
+    let Some(source) = site.source(file) else { return false };
     let is_kubernetes_object = source.text().lines().any(|line| line.starts_with("apiVersion:"));
     source.text().contains("ENC[AES256_GCM,") && !is_kubernetes_object
 }

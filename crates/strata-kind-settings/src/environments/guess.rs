@@ -15,11 +15,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
-use std::sync::Arc;
 
-use crate::conventions::helm;
-use crate::{Convention, file, stacking};
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Entries, Files, path, walk};
 
 use super::conventions::{self, Directory};
@@ -27,7 +24,10 @@ use super::encrypted::add_sops_files;
 use super::helmfile::HelmfileSearch;
 use super::ignored::WithoutIgnored;
 use super::listed::PLACEHOLDER;
-use super::{Environment, incomplete};
+use super::{Environment, SiteFiles, incomplete};
+use crate::conventions::helm;
+use crate::probe::file_name;
+use crate::{Convention, stacking};
 
 /// The most directories to search for settings. More are an error, which ends the search in a
 /// directory that is not a repository, such as a home directory.
@@ -54,18 +54,20 @@ pub(crate) struct Base {
     pub sops_patterns: Vec<String>,
     /// With a convention, there are no patterns.
     pub convention: Option<Convention>,
-    /// They say what the framework reads and Strata cannot.
+    /// Warnings about sources that the framework reads and Strata cannot.
     pub warnings: Vec<Diagnostic>,
 }
 
-/// Says which base keeps the short names of its environments, on which scripts rely.
+/// Among several bases, the one with the first rank keeps the short names of its environments, such as `live`.
+///
+/// Scripts rely on those names, so a layout that a later version of Strata has learned must not take them away.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    /// The guess of commit 224b265e finds this layout too.
-    Released,
+    /// Any layout that is not listed below.
+    Original,
     /// Spring, ASP.NET or TOML.
     Later,
-    /// It lacks a base, or files on top of it.
+    /// A layout without a base, or without files on top of it.
     Incomplete,
 }
 
@@ -76,10 +78,9 @@ pub(super) struct EnvironmentFile {
     pub pattern: String,
 }
 
-/// A walk that collects the bases at `top` and below.
+/// A walk that collects the bases of a site.
 struct BaseSearch<'s> {
-    files: &'s dyn Files,
-    top: &'s str,
+    site: SiteFiles<'s>,
     /// The bases found so far, by directory.
     bases: BTreeMap<String, Base>,
     /// The layouts without a base or without environments. They get the files that the others leave.
@@ -97,14 +98,14 @@ pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnosti
     if !visible.hides_nothing() {
         found = search_bases(&visible, top)?;
     }
-    // Scripts may leave node-config without any known environment.
+    // node-config has no known environment if each of them loads a script.
     found.retain(|base| !base.environments.is_empty());
     let mut helmfiles = HelmfileSearch::new(files);
     found.retain(|base| !base.is_left_to_helmfile(&mut helmfiles, top));
     Ok(found)
 }
 
-/// Whether a Helmfile keeps the guess from some base at `top` or below.
+/// Whether there is a Helmfile around `top`, or around a base below it. Strata guesses no `values` files there.
 pub(crate) fn has_helmfile(files: &dyn Files, top: &str) -> bool {
     let mut helmfiles = HelmfileSearch::new(files);
     helmfiles.finds_around(top)
@@ -113,7 +114,8 @@ pub(crate) fn has_helmfile(files: &dyn Files, top: &str) -> bool {
 }
 
 fn search_bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
-    let mut search = BaseSearch { files, top, bases: BTreeMap::new(), incomplete: Vec::new() };
+    let site = SiteFiles { files, top };
+    let mut search = BaseSearch { site, bases: BTreeMap::new(), incomplete: Vec::new() };
     if search.walk().is_break() {
         let message =
             format!("there are more than {MAX_DIRECTORIES} directories to search for settings");
@@ -122,7 +124,7 @@ fn search_bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> 
     }
     incomplete::add_unclaimed(&mut search.bases, search.incomplete);
     for base in search.bases.values_mut() {
-        add_sops_files(base, files, top);
+        add_sops_files(base, site);
     }
     Ok(search.bases.into_values().collect())
 }
@@ -132,9 +134,12 @@ pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
     let mut all = Vec::new();
     for (base, prefix) in bases.iter().zip(prefixes(bases)) {
         for (name, files) in &base.environments {
-            let name = prefix.clone() + name;
-            let environment = Environment::new(name, [&base.files[..], files].concat());
-            all.push(Environment { convention: base.convention, ..environment });
+            all.push(Environment {
+                name: prefix.clone() + name,
+                files: [&base.files[..], files].concat(),
+                convention: base.convention,
+                ..Environment::default()
+            });
         }
     }
     all
@@ -168,8 +173,18 @@ impl Base {
         {
             Rank::Later
         } else {
-            Rank::Released
+            Rank::Original
         }
+    }
+
+    /// Whether it has shared values, and files on top of them.
+    pub(crate) fn is_complete(&self) -> bool {
+        !self.files.is_empty() && self.environments.values().any(|files| !files.is_empty())
+    }
+
+    pub(super) fn add_override(&mut self, file: EnvironmentFile) {
+        self.environments.entry(file.environment.clone()).or_default().push(file.path());
+        self.patterns.insert(file.pattern);
     }
 
     pub(super) fn all_files(&self) -> impl Iterator<Item = &String> {
@@ -178,21 +193,17 @@ impl Base {
 }
 
 impl EnvironmentFile {
-    /// Recognizes a file whose name is `prefix`, the name of an environment, and one of the extensions.
-    fn of(directory: &str, file: &str, prefix: &str, extensions: &[&str]) -> Option<Self> {
-        let stem = stem(file, extensions)?;
-        let environment = stem.strip_prefix(prefix)?;
-        if file.starts_with('.')
-            || environment.is_empty()
-            || file == strata_repository::Settings::FILE_NAME
-        {
+    /// Recognizes a file that is named after its environment, such as `live.yaml`.
+    fn of(directory: &str, file: &str, extensions: &[&str]) -> Option<Self> {
+        let environment = stem(file, extensions)?;
+        if file.starts_with('.') || file == strata_repository::Settings::FILE_NAME {
             return None;
         }
-        let pattern = format!("{prefix}{PLACEHOLDER}{}", &file[stem.len()..]);
+        let pattern = format!("{PLACEHOLDER}{}", &file[environment.len()..]);
         Some(Self { environment: environment.to_owned(), pattern: path::join(directory, &pattern) })
     }
 
-    /// Recognizes a file of Helm with the name of an environment.
+    /// Recognizes a file such as `values-live.yaml` or `live.values.yaml`.
     pub(super) fn of_helm(directory: &str, file: &str) -> Option<Self> {
         let environment = stacking::name_in(file)?;
         let pattern = match file.strip_prefix("values") {
@@ -202,7 +213,7 @@ impl EnvironmentFile {
         Some(Self { environment: environment.to_owned(), pattern: path::join(directory, &pattern) })
     }
 
-    pub(super) fn path(&self) -> String {
+    fn path(&self) -> String {
         self.pattern.replace(PLACEHOLDER, &self.environment)
     }
 }
@@ -213,8 +224,8 @@ impl BaseSearch<'_> {
         let mut pending = vec![".".to_owned()];
         for _ in 0..MAX_DIRECTORIES {
             let Some(directory) = pending.pop() else { return ControlFlow::Continue(()) };
-            let names = self.list(&directory, Entries::Files);
-            let mut children = self.list(&directory, Entries::Directories);
+            let names = self.site.list(&directory, Entries::Files);
+            let mut children = self.site.list(&directory, Entries::Directories);
             if directory != "." && self.should_skip(&directory, &names, &children) {
                 continue;
             }
@@ -225,7 +236,7 @@ impl BaseSearch<'_> {
             if self.find_convention(&directory, &names) != Some(Convention::NodeConfig) {
                 self.find_defaults(&directory, &names);
             }
-            self.incomplete.extend(incomplete::candidate(self.files, self.top, &directory, &names));
+            self.incomplete.extend(incomplete::candidate(self.site, &directory, &names));
             for child in &children {
                 pending.push(path::join(&directory, child));
             }
@@ -235,11 +246,11 @@ impl BaseSearch<'_> {
 
     /// Whether a directory is the result of a build, or a module of Puppet, whose files are for hosts.
     fn should_skip(&self, directory: &str, names: &[String], children: &[String]) -> bool {
-        if has_name(names, walk::CACHE_TAG) {
-            return true;
-        }
-        has_name(children, "manifests")
-            && self.files.exists(&self.locate(&path::join(directory, "manifests/init.pp")))
+        let is_puppet_module = || {
+            has_name(children, "manifests")
+                && self.site.exists(&path::join(directory, "manifests/init.pp"))
+        };
+        has_name(names, walk::CACHE_TAG) || is_puppet_module()
     }
 
     /// Looks for Helm's layout: `values.yaml` with `values-live.yaml` or `values.live.yaml`.
@@ -258,15 +269,19 @@ impl BaseSearch<'_> {
         let mut charts = Vec::new();
         for child in children {
             let child = path::join(directory, child);
-            let base = paths_with_stem(&child, &self.list(&child, Entries::Files), "values", &YAML);
+            let base =
+                paths_with_stem(&child, &self.site.list(&child, Entries::Files), "values", &YAML);
             if !base.is_empty() {
                 charts.push(base);
             }
         }
         if charts.len() > 1 {
             // The files are for the chart that has most of their keys. The first one wins a tie.
-            let keys = self.keys(&overrides.iter().map(EnvironmentFile::path).collect::<Vec<_>>());
-            charts.sort_by_cached_key(|base| keys.difference(&self.keys(base)).count());
+            let paths: Vec<_> = overrides.iter().map(EnvironmentFile::path).collect();
+            let keys = self.site.root_keys(&paths, None);
+            charts.sort_by_cached_key(|base| {
+                keys.difference(&self.site.root_keys(base, None)).count()
+            });
         }
         if let Some(base) = charts.first() {
             self.add(base, overrides);
@@ -281,8 +296,8 @@ impl BaseSearch<'_> {
         }
         let inner = path::join(directory, "settings");
         let mut overrides = Vec::new();
-        for name in self.list(&inner, Entries::Files) {
-            overrides.extend(EnvironmentFile::of(&inner, &name, "", &YAML));
+        for name in self.site.list(&inner, Entries::Files) {
+            overrides.extend(EnvironmentFile::of(&inner, &name, &YAML));
         }
         self.add(&base, overrides);
     }
@@ -294,39 +309,45 @@ impl BaseSearch<'_> {
             if base.is_empty() {
                 continue;
             }
-            let keys = self.keys(&base);
-            let mut overrides = Vec::new();
-            for name in names {
-                let Some(file) = EnvironmentFile::of(directory, name, "", &ANY_FORMAT) else {
-                    continue;
-                };
-                // In node-config, the values in this file are the names of environment variables.
-                let maps_variables = file.environment == "custom-environment-variables";
-                let overrides_base =
-                    || may_override(self.files, self.top, &file.path(), &keys, None);
-                // An error may hide the keys, and the user must get to see it.
-                let is_meant = || {
-                    USUAL_ENVIRONMENTS.contains(&file.environment.as_str())
-                        && base
-                            .iter()
-                            .chain([&file.path()])
-                            .any(|path| is_broken(self.files, self.top, path, None))
-                };
-                if file.environment != stem && !maps_variables && (overrides_base() || is_meant()) {
-                    overrides.push(file);
-                }
-            }
+            let keys = self.site.root_keys(&base, None);
+            let mut overrides: Vec<_> = names
+                .iter()
+                .filter_map(|name| EnvironmentFile::of(directory, name, &ANY_FORMAT))
+                .collect();
+            overrides
+                .retain(|file| file.environment != stem && self.is_override(file, &base, &keys));
             return self.add(&base, overrides);
         }
+    }
+
+    /// Whether a file beside a base such as `config/default.yaml` is that of an environment.
+    fn is_override(
+        &self,
+        file: &EnvironmentFile,
+        base: &[String],
+        keys: &BTreeSet<String>,
+    ) -> bool {
+        // In node-config, the values in this file are the names of environment variables.
+        if file.environment == "custom-environment-variables" {
+            return false;
+        }
+        let path = file.path();
+        if self.site.may_override(&path, keys, None) {
+            return true;
+        }
+        // An error may hide the keys, and the user must get to see it.
+        USUAL_ENVIRONMENTS.contains(&file.environment.as_str())
+            && base.iter().chain([&path]).any(|path| self.site.is_broken(path, None))
     }
 
     /// Lists the stems that a base such as `default.yaml` may have in a directory. The first one
     /// that exists wins.
     fn stems_of_defaults(&self, directory: &str) -> &'static [&'static str] {
         let is_top = directory == ".";
-        let path = if is_top { self.files.identity(self.top) } else { directory.to_owned() };
-        match path.rsplit('/').next() {
-            Some("config") => &["default", "base", "common"],
+        let path =
+            if is_top { self.site.files.identity(self.site.top) } else { directory.to_owned() };
+        match file_name(&path) {
+            "config" => &["default", "base", "common"],
             // The user is in the directory of the files, whatever its name is.
             _ if is_top => &["default"],
             _ => &[],
@@ -335,23 +356,18 @@ impl BaseSearch<'_> {
 
     /// Looks for the files of a framework. Returns its convention if the directory follows one.
     fn find_convention(&mut self, directory: &str, names: &[String]) -> Option<Convention> {
-        let found = Directory { files: self.files, top: self.top, path: directory, names };
+        let found = Directory { site: self.site, path: directory, names };
         let convention = conventions::recognize(&found)?;
         let outer = self.bases.get(path::parent(directory)).and_then(|base| base.convention);
         // Spring reads `config` together with the directory above it.
-        if convention == Convention::Spring
+        let belongs_to_outer = convention == Convention::Spring
             && outer == Some(convention)
-            && directory.rsplit('/').next() == Some("config")
-        {
-            return Some(convention);
+            && file_name(directory) == "config";
+        if !belongs_to_outer {
+            let base = conventions::base_in(&found, convention);
+            self.bases.entry(directory.to_owned()).or_insert(base);
         }
-        let base = conventions::base_in(&found, convention);
-        self.bases.entry(directory.to_owned()).or_insert(base);
         Some(convention)
-    }
-
-    fn keys(&self, paths: &[String]) -> BTreeSet<String> {
-        root_keys(self.files, self.top, paths, None)
     }
 
     /// Records a base with the files of its environments, unless its directory already has another base.
@@ -367,95 +383,13 @@ impl BaseSearch<'_> {
         });
         if base.files == base_files && base.convention.is_none() {
             for file in overrides {
-                base.environments.entry(file.environment.clone()).or_default().push(file.path());
-                base.patterns.insert(file.pattern);
+                base.add_override(file);
             }
         }
     }
-
-    /// Lists a directory, and ignores errors.
-    ///
-    /// A directory that cannot be read, such as the volume of a database, has no settings that a
-    /// user could edit.
-    fn list(&self, directory: &str, entries: Entries) -> Vec<String> {
-        self.files.list(&self.locate(directory), entries).ok().flatten().unwrap_or_default()
-    }
-
-    fn locate(&self, file: &str) -> String {
-        path::join(self.top, file)
-    }
 }
 
-/// Whether a file sets one of the keys of its base. An empty file counts if the base has keys.
-pub(super) fn may_override(
-    files: &dyn Files,
-    top: &str,
-    file: &str,
-    keys: &BTreeSet<String>,
-    convention: Option<Convention>,
-) -> bool {
-    let Some(source) = source(files, top, file) else { return false };
-    match file::read(&source, convention, None) {
-        Ok((values, _)) if values.is_empty() => !keys.is_empty(),
-        _ => !keys_of(&source, convention).is_disjoint(keys),
-    }
-}
-
-pub(super) fn is_broken(
-    files: &dyn Files,
-    top: &str,
-    path: &str,
-    convention: Option<Convention>,
-) -> bool {
-    source(files, top, path).is_none_or(|source| file::read(&source, convention, None).is_err())
-}
-
-/// Lists the root keys of some files.
-pub(crate) fn root_keys(
-    files: &dyn Files,
-    top: &str,
-    paths: &[String],
-    convention: Option<Convention>,
-) -> BTreeSet<String> {
-    let mut keys = BTreeSet::new();
-    for file in paths {
-        if let Some(source) = source(files, top, file) {
-            keys.extend(keys_of(&source, convention));
-        }
-    }
-    keys
-}
-
-/// Reads a file, and tolerates a wrong encoding. The guess must keep such an environment, which
-/// then reports the error.
-pub(super) fn source(files: &dyn Files, top: &str, file: &str) -> Option<Arc<SourceFile>> {
-    let limit = strata_codec::Limits::BYTES as u64;
-    let bytes = files.read(&path::join(top, file), limit).ok()??;
-    let text = encoding_rs::UTF_8.decode(&bytes).0.replace(char::REPLACEMENT_CHARACTER, "");
-    Some(Arc::new(SourceFile::without_place(file, text.into())))
-}
-
-/// Lists the root keys of a file.
-///
-/// For a broken file, it lists everything that looks like a key, so that the user gets to see the error.
-fn keys_of(source: &SourceFile, convention: Option<Convention>) -> BTreeSet<String> {
-    match file::read(source, convention, None) {
-        Ok((values, _)) => values.iter().map(|entry| entry.key.to_string()).collect(),
-        Err(_) => source.text().lines().filter_map(apparent_key).collect(),
-    }
-}
-
-/// Returns the root key that a line of YAML or JSON seems to set.
-fn apparent_key(line: &str) -> Option<String> {
-    // JSON indents its root keys.
-    let (key, _) = match line.trim_start_matches([' ', '\t', '{']).strip_prefix('"') {
-        Some(quoted) => quoted.split_once("\":")?,
-        None => line.split_once(':')?,
-    };
-    if key.starts_with([' ', '\t', '#', '-']) { None } else { Some(key.to_owned()) }
-}
-
-fn has_name(names: &[String], wanted: &str) -> bool {
+pub(super) fn has_name(names: &[String], wanted: &str) -> bool {
     names.iter().any(|name| name == wanted)
 }
 
@@ -466,13 +400,8 @@ fn paths_with_stem(
     wanted: &str,
     extensions: &[&str],
 ) -> Vec<String> {
-    let mut paths = Vec::new();
-    for name in names {
-        if stem(name, extensions) == Some(wanted) {
-            paths.push(path::join(directory, name));
-        }
-    }
-    paths
+    let matching = names.iter().filter(|name| stem(name, extensions) == Some(wanted));
+    matching.map(|name| path::join(directory, name)).collect()
 }
 
 /// Returns the name of a file without its extension, or `None` if the extension is not one of these.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use strata_files::{Files, path};
 
-use super::repository::{directories_above, has_files};
+use crate::probe::{directories_above, has_files};
 
 const NAMES: [&str; 4] =
     ["helmfile.yaml", "helmfile.yml", "helmfile.yaml.gotmpl", "helmfile.yml.gotmpl"];
@@ -13,7 +13,7 @@ const NAMES: [&str; 4] =
 pub(crate) const HINT: &str = "Strata guesses nothing beside a Helmfile; name the files of each release, as in \
     `strata init chart/values.yaml '{environment}.yaml'`, or use the manual's script for Helmfile";
 
-/// Looks into each directory once. Many charts have the same ones above them.
+/// Remembers each directory that it has looked into, because many charts have the same directories above them.
 pub(super) struct HelmfileSearch<'f> {
     files: &'f dyn Files,
     /// Whether each directory has a Helmfile, by its absolute path.
@@ -28,7 +28,8 @@ impl<'f> HelmfileSearch<'f> {
     /// Whether a directory, or one above it in the repository, has a Helmfile.
     pub(super) fn finds_around(&mut self, directory: &str) -> bool {
         for above in directories_above(self.files, directory) {
-            if *self.known.entry(above).or_insert_with_key(|above| is_in(self.files, above)) {
+            if *self.known.entry(above).or_insert_with_key(|above| has_helmfile(self.files, above))
+            {
                 return true;
             }
         }
@@ -36,7 +37,7 @@ impl<'f> HelmfileSearch<'f> {
     }
 }
 
-fn is_in(files: &dyn Files, directory: &str) -> bool {
+fn has_helmfile(files: &dyn Files, directory: &str) -> bool {
     NAMES.iter().any(|name| files.exists(&path::join(directory, name)))
         || has_files(files, &path::join(directory, "helmfile.d"))
 }

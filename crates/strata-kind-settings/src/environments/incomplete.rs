@@ -7,23 +7,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_files::{Files, path};
+use strata_files::path;
 
-use super::guess::{Base, EnvironmentFile};
+use super::SiteFiles;
+use super::guess::{Base, EnvironmentFile, has_name};
 use crate::conventions::helm::{BASE_FILE, CHART_FILE};
 
-/// Returns the layout that the files of a directory would have, if no complete layout has any of them.
-pub(super) fn candidate(
-    files: &dyn Files,
-    top: &str,
-    directory: &str,
-    names: &[String],
-) -> Option<Base> {
-    let has = |wanted: &str| names.iter().any(|name| name == wanted);
+/// Returns the incomplete layout that the files of a directory suggest. [`add_unclaimed`] decides whether it counts.
+pub(super) fn candidate(site: SiteFiles<'_>, directory: &str, names: &[String]) -> Option<Base> {
+    let is_chart = has_name(names, CHART_FILE);
     let mut base = Base { directory: directory.to_owned(), ..Base::default() };
-    if has(BASE_FILE) {
+    if has_name(names, BASE_FILE) {
         // A chart inside another is a dependency, and is not installed by itself.
-        if !has(CHART_FILE) || is_below(CHART_FILE, files, top, directory) {
+        if !is_chart || exists_above(site, directory, CHART_FILE) {
             return None;
         }
         base.files.push(path::join(directory, BASE_FILE));
@@ -32,13 +28,11 @@ pub(super) fn candidate(
     }
 
     for file in names.iter().filter_map(|name| EnvironmentFile::of_helm(directory, name)) {
-        base.environments.entry(file.environment.clone()).or_default().push(file.path());
-        base.patterns.insert(file.pattern);
+        base.add_override(file);
     }
-    let needed = if has(CHART_FILE) { 1 } else { 2 };
+    let needed = if is_chart { 1 } else { 2 };
     // A `values.yaml` further up may be the base, so an empty one would give wrong values.
-    let is_likely =
-        base.environments.len() >= needed && !is_below(BASE_FILE, files, top, directory);
+    let is_likely = base.environments.len() >= needed && !exists_above(site, directory, BASE_FILE);
     is_likely.then_some(base)
 }
 
@@ -52,20 +46,13 @@ pub(super) fn add_unclaimed(bases: &mut BTreeMap<String, Base>, candidates: Vec<
     }
 }
 
-/// Whether a directory above this one, up to `top`, has a file of some name.
-fn is_below(name: &str, files: &dyn Files, top: &str, mut directory: &str) -> bool {
+/// Whether a directory of the site above this one has a file of some name.
+fn exists_above(site: SiteFiles<'_>, mut directory: &str, name: &str) -> bool {
     while directory != "." {
         directory = path::parent(directory);
-        if files.exists(&path::join(top, &path::join(directory, name))) {
+        if site.exists(&path::join(directory, name)) {
             return true;
         }
     }
     false
-}
-
-impl Base {
-    /// Whether it has shared values, and files on top of them.
-    pub(crate) fn is_complete(&self) -> bool {
-        !self.files.is_empty() && self.environments.values().any(|files| !files.is_empty())
-    }
 }

@@ -18,12 +18,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use globset::{Glob, GlobBuilder};
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
-use strata_files::{Files, path};
+use strata_files::path;
 
 use super::conventions::ConventionTable;
 use super::ignored::WithoutIgnored;
 use super::pattern::{Binding, MatchedPath, PathSearch, Pattern, TableError, ValueLists};
-use super::{Environment, bindings, services};
+use super::{Environment, SiteFiles, bindings, services};
 use crate::refusals::schema;
 
 /// The variable of the patterns that a guess writes.
@@ -57,7 +57,7 @@ pub(crate) struct EnvironmentTable {
     only: ValueLists,
     /// The values that some variables have even without a file.
     always: ValueLists,
-    /// It takes the place of the patterns.
+    /// A table with a convention has no patterns.
     convention: Option<ConventionTable>,
     /// The path of a JSON Schema for the merged values.
     schema: Option<String>,
@@ -133,15 +133,14 @@ impl EnvironmentTable {
     /// Lists the environments of this table, sorted by the values of their variables.
     pub(super) fn environments(
         &self,
-        files: &dyn Files,
-        top: &str,
+        site: SiteFiles<'_>,
     ) -> Result<Vec<Environment>, Diagnostics> {
-        self.environments_of(&self.matches(files, top))
+        self.environments_of(&self.matches(site))
     }
 
     /// Finds the files of each pattern.
-    pub(super) fn matches(&self, files: &dyn Files, top: &str) -> Vec<FilesByBinding> {
-        let search = PathSearch { files, top, only: &self.only };
+    pub(super) fn matches(&self, site: SiteFiles<'_>) -> Vec<FilesByBinding> {
+        let search = PathSearch { site, only: &self.only };
         let exclude: Vec<_> = self.exclude.iter().map(Glob::compile_matcher).collect();
         let mut paths_by_pattern = Vec::new();
         for pattern in &self.files {
@@ -249,33 +248,33 @@ fn owners_of(paths_by_pattern: &[Vec<MatchedPath>]) -> BTreeMap<&str, &Binding> 
 
 /// Lists the environments of all tables, with the messages about them. Fails if two have the same name.
 ///
-/// A table without any file has an error among the messages. That is for the working tree, and not for an old revision.
+/// A table without any file adds an error to the messages instead of failing, because an old revision may lack its files.
 pub(super) fn environments(
     tables: &[EnvironmentTable],
-    files: &dyn Files,
-    top: &str,
+    site: SiteFiles<'_>,
 ) -> Result<(Vec<Environment>, Diagnostics), Diagnostics> {
     let mut environments = Vec::new();
     let mut partial = Vec::new();
     let mut warnings = Diagnostics::new();
     // Only a convention needs git, and one answer serves all tables.
-    let visible = LazyCell::new(|| WithoutIgnored::new(files, top));
+    let visible = LazyCell::new(|| WithoutIgnored::new(site.files, site.top));
     for (number, table) in (1..).zip(tables) {
         if let Some(convention) = &table.convention {
-            let (found, more_warnings) = convention.environments(&table.name, &*visible, top);
-            warnings.extend(require_a_file(&found, number, files, top));
+            let visible = SiteFiles { files: &*visible, ..site };
+            let (found, more_warnings) = convention.environments(&table.name, visible);
+            warnings.extend(require_a_file(&found, number, site));
             for environment in found {
                 environments.push(Environment { schema: table.schema.clone(), ..environment });
             }
             warnings.extend(more_warnings);
             continue;
         }
-        let matches = table.matches(files, top);
+        let matches = table.matches(site);
         for (pattern, by_binding) in table.files.iter().zip(&matches) {
-            warnings.extend(services::warning(pattern, by_binding, files, top));
+            warnings.extend(services::warning(pattern, by_binding, site));
         }
         let found = table.environments_of(&matches)?;
-        warnings.extend(require_a_file(&found, number, files, top));
+        warnings.extend(require_a_file(&found, number, site));
         for environment in found {
             if environment.variables.len() == table.variables.len() {
                 environments.push(environment);
@@ -284,7 +283,7 @@ pub(super) fn environments(
             }
         }
     }
-    // A partial environment is there so that no file is lost. Another table may have seen to that.
+    // A partial environment lacks a variable, as a cluster without hubs does. Keep it only if no whole one has its files.
     let read: BTreeSet<_> = environments.iter().flat_map(|whole| &whole.files).collect();
     partial.retain(|environment| environment.files.iter().any(|file| !read.contains(file)));
     environments.extend(partial);
@@ -304,14 +303,13 @@ pub(super) fn environments(
 fn require_a_file(
     environments: &[Environment],
     table_number: usize,
-    files: &dyn Files,
-    top: &str,
+    site: SiteFiles<'_>,
 ) -> Option<Diagnostic> {
     let mut paths = environments.iter().flat_map(|environment| &environment.files);
-    if paths.any(|file| files.exists(&path::join(top, file))) {
+    if paths.any(|file| site.exists(file)) {
         return None;
     }
-    let site_file = path::join(top, strata_repository::Settings::FILE_NAME);
+    let site_file = site.locate(strata_repository::Settings::FILE_NAME);
     let message =
         format!("table {table_number} of `[[settings]]` in `{site_file}` finds no environment");
     Some(Diagnostic::error("site-setting", message).hint("correct its paths, or remove it"))
@@ -321,14 +319,15 @@ fn require_a_file(
 mod tests {
     use strata_files::Memory;
 
-    use super::{EnvironmentTable, WrittenTable};
+    use super::{EnvironmentTable, SiteFiles, WrittenTable};
 
     fn listed(name: Option<&str>, patterns: &[&str], paths: &[&'static str]) -> Vec<String> {
         let patterns = patterns.iter().map(|pattern| (*pattern).to_owned()).collect();
         let files: Memory = paths.iter().map(|path| (*path, "")).collect();
         let written =
             WrittenTable { name: name.map(str::to_owned), files: patterns, ..Default::default() };
-        let all = EnvironmentTable::new(written).unwrap().environments(&files, ".").unwrap();
+        let site = SiteFiles { files: &files, top: "." };
+        let all = EnvironmentTable::new(written).unwrap().environments(site).unwrap();
         all.iter().map(|found| format!("{}: {}", found.name, found.files.join(" "))).collect()
     }
 

@@ -17,34 +17,34 @@ pub(crate) mod ignored;
 mod incomplete;
 mod listed;
 mod pattern;
-pub(crate) mod repository;
 mod services;
+mod site_files;
 mod stacked;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::refusals::schema;
-use crate::{Convention, host_of_environment, stacking};
 use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
 use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
 use strata_lookup::Facts;
+use strata_repository::{Search, real};
 use strata_site::Selection;
 use strata_value::{Key, Value};
 
+use crate::refusals::schema;
+use crate::{Convention, host_of_environment, stacking};
 pub use draft::table_of_patterns;
 use guess::Base;
 pub(crate) use listed::{EnvironmentTable, WrittenTable};
 pub(crate) use pattern::ValueLists;
-use strata_repository::Search;
-use strata_repository::real;
+pub(crate) use site_files::SiteFiles;
 
 /// The word for a host of this kind in messages.
 pub(crate) const NOUN: &str = "environment";
 
 /// A site of plain settings. It knows how to find the environments.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct PlainSite {
     pub(crate) directory: String,
     /// The `[[settings]]` tables of the site file. Without any, the environments are guessed.
@@ -57,7 +57,7 @@ pub(crate) struct PlainSite {
     pub(crate) is_stacked: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Default)]
 struct Environment {
     name: String,
     /// The files, lowest first. Their paths start at the directory of the site.
@@ -69,22 +69,9 @@ struct Environment {
     schema: Option<String>,
 }
 
-impl Environment {
-    const fn new(name: String, files: Vec<String>) -> Self {
-        Self { name, files, variables: Vec::new(), convention: None, schema: None }
-    }
-}
-
 impl PlainSite {
     pub(crate) fn new(directory: &Path, tables: Vec<EnvironmentTable>) -> Self {
-        let directory = path::join(".", &directory.slashed());
-        Self {
-            directory,
-            tables,
-            foreign_bases: BTreeSet::new(),
-            inner_sites: Vec::new(),
-            is_stacked: false,
-        }
+        Self { directory: path::join(".", &directory.slashed()), tables, ..Self::default() }
     }
 
     /// Returns the directory of the site file, or else the directory where the guess starts.
@@ -103,25 +90,16 @@ impl PlainSite {
         if bases.is_empty() || search.earlier.is_empty() {
             return Ok(bases);
         }
-        let mut all_files = Vec::new();
-        for base in &bases {
-            all_files.extend(self.real_paths(base));
-        }
+        let all_files: Vec<_> = bases.iter().flat_map(|base| self.real_paths(base)).collect();
         let mut read_by_others = BTreeSet::new();
         for earlier in search.earlier {
             read_by_others.extend(earlier.kind().reads(earlier, &all_files));
         }
-        let mut own_bases = Vec::new();
-        let mut foreign_bases = BTreeSet::new();
-        for base in bases {
-            if self.real_paths(&base).iter().any(|file| read_by_others.contains(file)) {
-                foreign_bases.insert(base.directory);
-            } else {
-                own_bases.push(base);
-            }
-        }
-        self.foreign_bases = foreign_bases;
-        Ok(own_bases)
+        let is_foreign =
+            |base: &Base| self.real_paths(base).iter().any(|file| read_by_others.contains(file));
+        let (foreign, own): (Vec<_>, Vec<_>) = bases.into_iter().partition(is_foreign);
+        self.foreign_bases = foreign.into_iter().map(|base| base.directory).collect();
+        Ok(own)
     }
 
     /// Lists the files of a base and of its environments, with links resolved.
@@ -135,8 +113,7 @@ impl PlainSite {
         files: &dyn Files,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         if !self.tables.is_empty() {
-            let (environments, notes) =
-                listed::environments(&self.tables, files, self.directory())?;
+            let (environments, notes) = listed::environments(&self.tables, self.files_in(files))?;
             return Ok((self.hosts_for(&environments), notes));
         }
         let bases = self.bases(files)?;
@@ -185,6 +162,7 @@ impl PlainSite {
         Ok(bases)
     }
 
+    /// Tells the user what was guessed, and how to save it.
     fn note(&self, bases: &[Base]) -> Option<Diagnostic> {
         let guess = self.description(bases)?;
         let message = match bases.iter().find_map(Base::unplaced_file) {
@@ -207,32 +185,28 @@ impl PlainSite {
             return Some(format!("{environments} without a base, such as `{example}`"));
         };
         let first = one_line(&self.locate(first));
+        let some = if with_files.len() < bases.len() { ", some" } else { "" };
         Some(match with_files.len() {
-            1 if bases.len() > 1 => format!("{environments}, some on top of `{first}`"),
-            1 => format!("{environments} on top of `{first}`"),
-            all if bases.len() > all => {
-                format!("{environments}, some on top of {all} files such as `{first}`")
-            }
-            all => format!("{environments} on top of {all} files such as `{first}`"),
+            1 => format!("{environments}{some} on top of `{first}`"),
+            all => format!("{environments}{some} on top of {all} files such as `{first}`"),
         })
     }
 
+    /// Turns an environment into a host. Its facts are its variables, its schema, its files and its convention.
     fn host(&self, environment: &Environment) -> Facts {
         let files: Vec<_> = environment.files.iter().map(|file| self.locate(file)).collect();
         let mut host = host_of_environment(&environment.name, &files);
         let mut facts = Vec::new();
         for (variable, value) in &environment.variables {
             facts.push((Key::new(variable), Value::string(value)));
-            // Among several variables, this one need not be the end of the name.
+            // By default, a host's environment is the end of its name. That is wrong for `{environment}:{region}`.
             if variable == "environment" && environment.variables.len() > 1 {
                 host.environment = Some(value.clone());
             }
         }
         if let Some(file) = &environment.schema {
-            facts.push((
-                Key::new(schema::FACT),
-                Value::list(vec![Value::string(self.locate(file))]),
-            ));
+            let schemas = Value::list(vec![Value::string(self.locate(file))]);
+            facts.push((Key::new(schema::FACT), schemas));
         }
         facts.extend(host.values.iter().map(|entry| (entry.key, entry.value.clone())));
         host.values = facts.into_iter().collect();
@@ -240,6 +214,10 @@ impl PlainSite {
             convention.apply_to(&mut host);
         }
         host
+    }
+
+    fn files_in<'f>(&'f self, files: &'f dyn Files) -> SiteFiles<'f> {
+        SiteFiles { files, top: &self.directory }
     }
 
     /// Turns a path from the site's directory into a path from the working directory.

@@ -6,9 +6,10 @@
 
 use std::collections::BTreeMap;
 
-use strata_files::{Entries, Files, path};
-
+use strata_files::{Entries, path};
 use strata_repository::Settings;
+
+use super::SiteFiles;
 
 /// The most wildcards in one name of a path. More are an error, because each one multiplies the
 /// ways to split a name.
@@ -56,9 +57,7 @@ pub(super) struct MatchedPath {
 
 /// The files to match patterns with.
 pub(super) struct PathSearch<'s> {
-    pub files: &'s dyn Files,
-    /// The directory of the site file.
-    pub top: &'s str,
+    pub site: SiteFiles<'s>,
     /// A variable that has a list here matches only those values.
     pub only: &'s ValueLists,
 }
@@ -94,12 +93,8 @@ impl Pattern {
         })
     }
 
-    pub(super) fn has_star(&self) -> bool {
-        self.text.contains('*')
-    }
-
     pub(super) fn has_wildcard(&self) -> bool {
-        self.has_star() || self.variables().next().is_some()
+        self.text.contains('*') || self.variables().next().is_some()
     }
 }
 
@@ -146,14 +141,10 @@ impl PathSearch<'_> {
         for (position, tokens) in pattern.names.iter().enumerate() {
             let is_last = position + 1 == pattern.names.len();
             let entries = if is_last { Entries::Files } else { Entries::All };
-            let mut longer = Vec::new();
-            for start in &found {
-                longer.extend(self.extended(start, tokens, entries));
-            }
-            found = longer;
+            found = found.iter().flat_map(|start| self.extended(start, tokens, entries)).collect();
         }
         if pattern.has_wildcard() {
-            found.retain(|matched| self.files.exists(&path::join(self.top, &matched.path)));
+            found.retain(|matched| self.site.exists(&matched.path));
         }
         found
     }
@@ -169,11 +160,8 @@ impl PathSearch<'_> {
             let path = path::join(&start.path, &name);
             return vec![MatchedPath { path, binding: start.binding.clone() }];
         }
-        let Ok(Some(names)) = self.files.list(&path::join(self.top, &start.path), entries) else {
-            return Vec::new();
-        };
         let mut found = Vec::new();
-        for name in &names {
+        for name in &self.site.list(&start.path, entries) {
             if name.starts_with('.') || name == Settings::FILE_NAME {
                 continue;
             }
@@ -194,18 +182,16 @@ impl PathSearch<'_> {
         }
         for length in (0..=text.len()).rev() {
             let Some((start, rest)) = text.split_at_checked(length) else { continue };
-            let Token::Variable(variable) = token else {
-                if self.fits(later, rest, binding) {
-                    return true;
+            match token {
+                Token::Variable(variable) if self.allows(variable, start) => {
+                    binding.insert(variable.clone(), start.to_owned());
+                    if self.fits(later, rest, binding) {
+                        return true;
+                    }
+                    binding.remove(variable);
                 }
-                continue;
-            };
-            if self.allows(variable, start) {
-                binding.insert(variable.clone(), start.to_owned());
-                if self.fits(later, rest, binding) {
-                    return true;
-                }
-                binding.remove(variable);
+                Token::Star if self.fits(later, rest, binding) => return true,
+                _ => {}
             }
         }
         false
@@ -230,6 +216,7 @@ impl Token {
     }
 }
 
+/// Returns the only name that some tokens match, if none of them is still a wildcard.
 fn fixed_name(tokens: &[Token], binding: &Binding) -> Option<String> {
     tokens.iter().map(|token| token.fixed_text(binding)).collect()
 }

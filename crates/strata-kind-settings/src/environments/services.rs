@@ -1,4 +1,4 @@
-//! Warns if a `*` merges files that look like the settings of separate services.
+//! Warns if a `*` in a `[[settings]]` table merges files that look like the settings of separate services.
 //!
 //! With `live/*.yaml`, the `replicas` of `live/worker.yaml` replace those of `live/api.yaml`. A diff
 //! would then miss a change of the latter.
@@ -6,13 +6,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::{Utf16, merge_settings};
 use strata_diagnostics::{Diagnostic, SourceFile, one_line};
-use strata_files::{Files, path};
+use strata_files::Files;
 use strata_value::{Map, Value};
 
+use super::SiteFiles;
 use super::listed::FilesByBinding;
 use super::pattern::Pattern;
+use crate::{Utf16, merge_settings, probe};
 
 /// The check reads at most this many files for each of this many environments of a pattern. Every
 /// command pays for it, and the environments of one pattern are alike.
@@ -29,14 +30,13 @@ type Leaves = BTreeMap<String, Value>;
 pub(super) fn warning(
     pattern: &Pattern,
     matches: &FilesByBinding,
-    files: &dyn Files,
-    top: &str,
+    site: SiteFiles<'_>,
 ) -> Option<Diagnostic> {
     for merged in matches.values().filter(|paths| paths.len() > 1).take(SAMPLE_SIZE) {
         let mut earlier: Vec<(String, Leaves)> = Vec::new();
         for file in merged.iter().filter(|file| !is_numbered(file)).take(SAMPLE_SIZE) {
-            let file = path::join(top, file);
-            let Some(leaves) = read_leaves(&file, files) else { continue };
+            let file = site.locate(file);
+            let Some(leaves) = read_leaves(&file, site.files) else { continue };
             for (other_file, other_leaves) in &earlier {
                 if are_separate_services(other_leaves, &leaves) {
                     let message = format!(
@@ -57,8 +57,7 @@ pub(super) fn warning(
 
 /// Whether a name such as `10-db.yaml` shows that the order of the files is intended.
 fn is_numbered(file: &str) -> bool {
-    let name = file.rsplit('/').next().unwrap_or(file);
-    name.starts_with(|first: char| first.is_ascii_digit())
+    probe::file_name(file).starts_with(|first: char| first.is_ascii_digit())
 }
 
 /// Whether two files name different services, or mostly set the same keys and disagree on one.
@@ -80,7 +79,7 @@ fn are_separate_services(first: &Leaves, second: &Leaves) -> bool {
 
 /// Returns `None` for a broken file. Its environment reports the error.
 fn read_leaves(file: &str, files: &dyn Files) -> Option<Leaves> {
-    let bytes = files.read(file, strata_codec::Limits::BYTES as u64).ok()??;
+    let bytes = probe::contents(files, file)?;
     let text = Utf16::of_plain_file(file).decode(file, bytes.into_vec()).ok()?;
     let (values, _) =
         merge_settings(&[Arc::new(SourceFile::without_place(file, text))], None).ok()?;

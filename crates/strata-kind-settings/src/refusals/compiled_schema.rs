@@ -1,4 +1,7 @@
-//! [`Compiled`]: a JSON Schema that is ready to check values. It fetches nothing.
+//! [`Compiled`]: a JSON Schema that is ready to [check](super::schema) values.
+//!
+//! Strata fetches nothing, so it removes each `$ref` to another document. Helm reads a `pattern` as a regular expression
+//! of Go, so for Helm this translates the patterns for the validator.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -20,7 +23,7 @@ const WITH_NAMES: [&str; 5] =
 
 pub(super) struct Compiled {
     pub validator: Validator,
-    /// Names the parts that it lacks.
+    /// A warning that names the other documents, if the schema refers to any.
     pub notice: Option<Diagnostic>,
     patterns: GoPatterns,
 }
@@ -73,7 +76,7 @@ impl Compiled {
 }
 
 impl GoPatterns {
-    /// The reader limits the depth, and so the recursion.
+    /// Translates each `pattern`, and each key of `patternProperties`. The reader limits the depth, and so the recursion.
     fn translate_all(&mut self, schema: &mut Json) -> Result<(), String> {
         let keywords = match schema {
             Json::Array(all) => return all.iter_mut().try_for_each(|it| self.translate_all(it)),
@@ -84,11 +87,12 @@ impl GoPatterns {
             match (keyword.as_str(), value) {
                 ("pattern", Json::String(pattern)) => *pattern = self.translate(pattern)?,
                 (keyword, Json::Object(members)) if WITH_NAMES.contains(&keyword) => {
-                    for (name, mut member) in std::mem::take(members) {
+                    for (mut name, mut member) in std::mem::take(members) {
                         self.translate_all(&mut member)?;
-                        let is_pattern = keyword == "patternProperties";
-                        members
-                            .insert(if is_pattern { self.translate(&name)? } else { name }, member);
+                        if keyword == "patternProperties" {
+                            name = self.translate(&name)?;
+                        }
+                        members.insert(name, member);
                     }
                 }
                 (keyword, _) if WITH_DATA.contains(&keyword) => {}
@@ -118,7 +122,7 @@ fn ids_in(schema: &Value) -> Vec<String> {
     ids
 }
 
-/// Returns the documents that the removed references name. The reader limits the depth, and so the recursion.
+/// Removes each `$ref` to another document, and returns those documents. The reader limits the depth, and so the recursion.
 fn remove_outside_references(schema: &mut Json, own_ids: &[String]) -> BTreeSet<String> {
     let mut outside = BTreeSet::new();
     let parts: Vec<&mut Json> = match schema {
@@ -140,7 +144,7 @@ fn remove_outside_references(schema: &mut Json, own_ids: &[String]) -> BTreeSet<
     outside
 }
 
-/// A secret becomes an empty string, whose errors are dropped.
+/// Converts a value for the validator. A secret becomes an empty string, and the check drops the errors about it.
 pub(super) fn to_json(value: &Value) -> Json {
     match value.kind() {
         Kind::Null => Json::Null,
@@ -165,15 +169,13 @@ pub(super) fn locate<'v>(
     for segment in error.instance_path().segments() {
         let name = segment.to_string();
         let step = match part.as_map() {
-            Some(map) => map
-                .iter()
-                .find(|entry| entry.key.to_string() == name)
-                .map(|entry| Step::Key(entry.key)),
+            Some(map) => {
+                map.iter().map(|entry| entry.key).find(|key| key.to_string() == name).map(Step::Key)
+            }
             None => name.parse().ok().map(Step::Index),
         };
-        let Some((step, inner)) = step.and_then(|step| Some((step, part.step(step)?))) else {
-            break;
-        };
+        let Some(step) = step else { break };
+        let Some(inner) = part.step(step) else { break };
         path.push(step);
         part = inner;
     }

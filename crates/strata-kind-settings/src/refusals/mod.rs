@@ -1,7 +1,10 @@
-//! The errors that stop a deployment, although Strata has all values of the environment.
+//! Finds the errors that stop a deployment, although Strata can compute all values of the environment.
 //!
-//! A lookup ignores them. `lint` reports those that one revision shows, and a diff fails an environment for those that
-//! a change adds. An old one fails no diff, because something that Strata does not see, such as `--set`, may cure it.
+//! They are values that do not fit their schema, `sops` files that were edited by hand, and Spring placeholders that no
+//! file fills any more. A lookup ignores them, and `lint` reports the first two kinds.
+//!
+//! A diff fails an environment only for an error that the change adds. An older error may be cured by something that
+//! Strata does not see, such as `--set`.
 
 mod compiled_schema;
 pub(crate) mod schema;
@@ -37,7 +40,8 @@ pub(crate) fn add_findings(fleet: &LayeredFleet, report: &mut Report) {
     for host in fleet.all_hosts() {
         for error in schemas.errors_of(host) {
             let identity = (location(&error), error.message.clone());
-            found.entry(identity).or_insert((error, Vec::new())).1.push(host);
+            let (_, hosts) = found.entry(identity).or_insert((error, Vec::new()));
+            hosts.push(host);
         }
     }
     for (mut error, hosts) in found.into_values() {
@@ -91,7 +95,9 @@ pub(crate) fn new_failures(comparison: &LayerComparison<'_>, ledger: &mut Ledger
     tally
 }
 
-/// A new environment has no errors of its own yet, so it may have those that others had with its schema.
+/// Lists the schema errors that an environment had before the change.
+///
+/// A new environment inherits those of all old environments with the same schemas.
 fn old_errors(
     comparison: &LayerComparison<'_>,
     schemas: &mut Schemas<'_>,
@@ -115,12 +121,17 @@ fn layers_of(fleet: &LayeredFleet, host: HostId) -> impl Iterator<Item = &Layer>
     ids.map(|id| &fleet.table.layers[id])
 }
 
-/// Reports the placeholders of Spring that the old files could fill and the new ones cannot, also under a misspelled name.
+/// Reports the placeholders of Spring that the change breaks.
 ///
-/// It also reports a new one that leads back to itself, unless it has the name of an environment variable.
+/// No file fills `${DB_HOST}` either, but a run may. So an unfilled placeholder is an error only in these cases:
+///
+/// * It leads back to itself, and is not named like an environment variable.
+/// * The old files filled it.
+/// * It looks like a misspelling of one that the old files filled, and that is no longer used.
 fn lost_placeholders(fleets: OldAndNew<&LayeredFleet>, host: HostId) -> Vec<Diagnostic> {
     let OldAndNew { old, new } = fleets.map(|fleet| doubts_of(fleet, host));
     let mut defined = BTreeSet::new();
+    // The names that the old files did not fill either, and those that are already reported.
     let mut seen = BTreeSet::new();
     for placeholder in &old.placeholders {
         if placeholder.found_at.is_some() && placeholder.filling.is_some() {
@@ -129,34 +140,31 @@ fn lost_placeholders(fleets: OldAndNew<&LayeredFleet>, host: HostId) -> Vec<Diag
             seen.insert(placeholder.name.as_str());
         }
     }
-    let mut errors = Vec::new();
-    let used = &new.placeholders;
-    let mut replaced = defined.clone();
-    for placeholder in used {
-        replaced.remove(placeholder.name.as_str());
+    let mut no_longer_used = defined.clone();
+    for placeholder in &new.placeholders {
+        no_longer_used.remove(placeholder.name.as_str());
     }
-    for placeholder in used.iter().filter(|it| it.filling.is_none()) {
-        let Placeholder { name, asked_at, found_at, .. } = placeholder;
+    let mut errors = Vec::new();
+    for Placeholder { name, asked_at, found_at, filling } in &new.placeholders {
+        if filling.is_some() {
+            continue;
+        }
         let mut message = format!("no file fills `${{{}}}`", one_line(name));
         let hint = if found_at.is_some() && name.contains(char::is_lowercase) {
             message = format!("`${{{}}}` refers to itself", one_line(name));
             "write the value, or the name of an environment variable such as `${DB_HOST}`"
-                .to_owned()
         } else if defined.contains(name.as_str()) {
-            "use the key's new name here, or the name of an environment variable".to_owned()
-        } else if let Some(meant) =
-            did_you_mean(name, replaced.iter().copied()).filter(|_| name.contains('.'))
+            "use the key's new name here, or the name of an environment variable"
+        } else if name.contains('.')
+            && let Some(meant) = did_you_mean(name, no_longer_used.iter().copied())
         {
-            format!("did you mean `{}`?", one_line(meant))
+            &format!("did you mean `{}`?", one_line(meant))
         } else {
             continue;
         };
         if seen.insert(name) {
-            errors.push(
-                Diagnostic::error("settings-placeholder", message)
-                    .at(span(*asked_at), "")
-                    .hint(hint),
-            );
+            let error = Diagnostic::error("settings-placeholder", message);
+            errors.push(error.at(span(*asked_at), "").hint(hint));
         }
     }
     errors

@@ -1,4 +1,6 @@
-//! Checks the merged values of each environment against a JSON Schema.
+//! Checks the merged values of each environment against a JSON Schema, for `lint` and `diff`.
+//!
+//! The site file names the schema, or it is the `values.schema.json` of a Helm chart. Each subchart may have its own.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -76,6 +78,7 @@ impl<'f> Schemas<'f> {
         all
     }
 
+    /// Returns the text of each schema of an environment, so that a diff can tell whether they have changed.
     pub(super) fn texts_of(&self, host: HostId) -> Vec<Option<Arc<str>>> {
         let text = |schema: &Applied| match &schema.source {
             Some(source) => Some(Arc::clone(source.text())),
@@ -108,7 +111,7 @@ impl<'f> Schemas<'f> {
         all.into_iter().map(|schema| schema.path).collect()
     }
 
-    /// Lists the errors that an environment has in each reading of a guess.
+    /// Lists the errors of an environment. It leaves out those that a file which the guess [cannot place](stacking) would cure.
     pub(super) fn errors_of(&mut self, host: HostId) -> Vec<Diagnostic> {
         let fleet = self.fleet;
         let Ok(values) = fleet.result(host) else { return Vec::new() };
@@ -154,9 +157,10 @@ impl Check<'_> {
                 | Violation::UnevaluatedProperties { unexpected } => {
                     for entry in part.as_map().into_iter().flatten() {
                         if unexpected.contains(&entry.key.to_string()) {
+                            let problem = "is not allowed by the schema";
                             errors.push(self.error(
                                 &path.join(entry.key),
-                                "is not allowed by the schema",
+                                problem,
                                 span(entry.key_origin),
                             ));
                         }
@@ -191,7 +195,9 @@ impl Check<'_> {
         subcharts.flat_map(Subchart::unknown_paths).any(|it| path.steps().starts_with(it.steps()))
     }
 
-    /// Whether the environment is only the start of others, which may add the required keys.
+    /// Whether the environment is only a chart's defaults, or a file such as `values-common.yaml`.
+    ///
+    /// Other environments build on those, and may add the required keys.
     fn is_partial(&self) -> bool {
         let files = files_of_environment(&self.fleet.hosts[self.host as usize]);
         match files[..] {
@@ -200,6 +206,7 @@ impl Check<'_> {
         }
     }
 
+    /// Reports a required key that the values lack, unless files that Strata does not merge here may set it.
     fn missing(&self, path: &Path, parent: &Value) -> Option<Diagnostic> {
         if self.is_partial() || self.lacks_defaults(path) {
             return None;
@@ -213,11 +220,8 @@ impl Check<'_> {
             }
             last_start = layer.start;
         }
-        Some(self.error(
-            path,
-            "is required by the schema",
-            if place.is_none() { last_start } else { place },
-        ))
+        let place = if place.is_none() { last_start } else { place };
+        Some(self.error(path, "is required by the schema", place))
     }
 
     fn error(&self, path: &Path, problem: &str, at: Span) -> Diagnostic {

@@ -14,7 +14,7 @@ use strata_site::model::source::span;
 use strata_site::model::state::is_among;
 use strata_value::{Key, Map, Origin, Step, Value};
 
-use crate::file;
+use crate::{file, probe};
 
 const METADATA: &str = "sops";
 
@@ -50,7 +50,7 @@ pub fn read_encrypted(
     files: &dyn Files,
     sources: &SourceMap,
 ) -> Option<Arc<SourceFile>> {
-    let contents = files.read(path, strata_codec::Limits::BYTES as u64).ok()??;
+    let contents = probe::contents(files, path)?;
     let text = strata_codec::decode(name, contents.into_vec()).ok()?;
     sops::may_be_encrypted(&text).then(|| sources.add(name, text))
 }
@@ -124,7 +124,7 @@ impl EncryptedFile {
         self.metadata.get(Key::new(name))
     }
 
-    /// Returns `None` if comments decide, or if the file does not say.
+    /// Reads a setting such as `encrypted_regex` or `unencrypted_suffix`. Returns `None` if the file has none of the four.
     fn rule(&self) -> Option<EncryptionRule> {
         for (start, encrypts) in [("encrypted", true), ("unencrypted", false)] {
             let text =
@@ -138,10 +138,8 @@ impl EncryptedFile {
     }
 
     fn errors(&self) -> Vec<Diagnostic> {
-        if self
-            .setting("mac")
-            .is_none_or(|mac| sops::ciphertext(mac).is_none_or(|it| !is_complete(it)))
-        {
+        let mac = self.setting("mac").and_then(sops::ciphertext);
+        if !mac.is_some_and(is_complete) {
             let start = self.metadata.iter().next().map_or_default(|first| first.key_origin);
             return vec![error("its `mac` is missing or damaged", start)];
         }
@@ -190,10 +188,10 @@ impl EncryptedFile {
         (old != new).then(|| error("its values have changed without its `mac`", place))
     }
 
+    /// Lists the values that the `mac` covers.
     fn digested(&self) -> Vec<&Value> {
-        let only_encrypted = self
-            .setting("mac_only_encrypted")
-            .is_some_and(|it| it.as_bool() == Some(true) || it.as_str() == Some("true"));
+        let is_true = |flag: &Value| flag.as_bool() == Some(true) || flag.as_str() == Some("true");
+        let only_encrypted = self.setting("mac_only_encrypted").is_some_and(is_true);
         let values = self.scalars.iter().map(|scalar| &scalar.value);
         values.filter(|value| !only_encrypted || sops::ciphertext(value).is_some()).collect()
     }
@@ -232,29 +230,29 @@ fn scalars_in(values: Map) -> Vec<Scalar> {
 
 /// Reads a file as lines of `name=value`, which is the form of `.env` and INI. The former has `sops_mac` for `sops.mac`.
 fn variables_in(file: &SourceFile) -> Map {
-    let mut sections: Vec<(&str, Vec<(Key, Value)>)> =
-        vec![(METADATA, Vec::new()), ("", Vec::new())];
+    let mut metadata = Vec::new();
+    // The lines before the first `[section]` have no name for theirs.
+    let mut sections = vec![("", Vec::new())];
     let mut start = file.base();
     for line in file.text().split_inclusive('\n') {
         let origin = Origin::at(start);
         start += line.len() as u32;
         let line = line.trim();
-        if let Some(name) = line.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
+        if let Some(name) = line.strip_circumfix('[', ']') {
             sections.push((name, Vec::new()));
-        } else if let Some((name, value)) =
-            line.split_once('=').filter(|_| !line.starts_with(['#', ';']))
+        } else if !line.starts_with(['#', ';'])
+            && let Some((name, value)) = line.split_once('=')
+            && let Some((section, members)) = sections.last_mut()
         {
-            let last = sections.len() - 1;
-            let (position, name) = match name.strip_prefix("sops_") {
-                Some(setting) if sections[last].0.is_empty() => (0, setting),
-                _ if sections[last].0 == METADATA => (0, name),
-                _ => (last, name),
+            let (members, name) = match name.strip_prefix("sops_") {
+                Some(setting) if section.is_empty() => (&mut metadata, setting),
+                _ if *section == METADATA => (&mut metadata, name),
+                _ => (members, name),
             };
-            sections[position]
-                .1
-                .push((Key::new(name.trim()), Value::string(value.trim()).at(origin)));
+            members.push((Key::new(name.trim()), Value::string(value.trim()).at(origin)));
         }
     }
+    sections.insert(0, (METADATA, metadata));
     let mut values = Vec::new();
     for (name, members) in sections.into_iter().filter(|(_, members)| !members.is_empty()) {
         match name {
@@ -265,6 +263,7 @@ fn variables_in(file: &SourceFile) -> Map {
     values.into_iter().collect()
 }
 
+/// Whether a ciphertext such as `ENC[AES256_GCM,data:…]` still has all its fields.
 fn is_complete(fields: &str) -> bool {
     fields.ends_with(']')
         && ["data:", ",iv:", ",tag:", ",type:"].iter().all(|name| fields.contains(name))

@@ -1,7 +1,7 @@
-//! Reads a chart with its subcharts (Helm, "Chart Dependencies").
+//! Reads the subcharts of a Helm chart, whose defaults are part of its values (Helm, "Chart Dependencies").
 //!
 //! A *dependency* is an entry in `Chart.yaml`. Its *subchart* is a directory or an archive in `charts`, or the
-//! directory that a `file://` address names. Whatever else is in `charts` is a dependency without a condition.
+//! directory that a `file://` address names. Any other chart in `charts` is a dependency without a condition.
 
 use std::io::Read as _;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use strata_files::{Entries, Files, Memory};
 use strata_value::{Key, Map, Origin, Value};
 
 use super::{BASE_FILE, CHART_FILE, SCHEMA_FILE, is_archive};
-use crate::{Convention, file};
+use crate::{Convention, file, probe};
 
 /// A chart has at most this many subcharts, at any depth. That also ends a cycle of `file://` addresses.
 const MAX_SUBCHARTS: usize = 500;
@@ -43,7 +43,7 @@ pub(crate) struct Dependency {
     pub key: Key,
     /// Where `Chart.yaml` lists it, if it does.
     pub origin: Option<Origin>,
-    /// The paths of the switches. The first one that is set decides.
+    /// The paths in its `condition`, such as `db.enabled`. The first one that has a boolean decides.
     pub conditions: Vec<Vec<Key>>,
     pub tags: Vec<Key>,
     pub imports: Vec<Import>,
@@ -67,6 +67,7 @@ struct Vendored {
 
 struct Reader<'r> {
     sources: &'r SourceMap,
+    /// How many subcharts it has read.
     subcharts: usize,
 }
 
@@ -126,7 +127,7 @@ impl Reader<'_> {
                 let address = text(entry, "repository").strip_prefix("file://");
                 let original = address.map(|it| path::clean(&path::join(directory, it)));
                 dependency.chart = match original {
-                    // `charts` has at best an earlier copy of it.
+                    // A copy in `charts` may be out of date, so the original wins.
                     Some(original) if files.exists(&path::join(&original, CHART_FILE)) => {
                         Some(self.chart(&original, files)?)
                     }
@@ -147,13 +148,14 @@ impl Reader<'_> {
         Ok(dependencies)
     }
 
+    /// Reads the charts in a directory `charts`.
     fn vendored(
         &mut self,
         directory: &str,
         files: &dyn Files,
     ) -> Result<Vec<Vendored>, Diagnostics> {
         let mut all = Vec::new();
-        for name in files.list(directory, Entries::All).ok().flatten().unwrap_or_default() {
+        for name in probe::list(files, directory, Entries::All) {
             let path = path::join(directory, &name);
             if name.starts_with(['_', '.']) {
                 continue;
@@ -173,7 +175,7 @@ impl Reader<'_> {
         Ok(all)
     }
 
-    /// Reads `Chart.yaml` or the like. A broken one is often a template, and lists nothing.
+    /// Reads `Chart.yaml` or `requirements.yaml`. A broken one counts as empty, because it is often a template.
     fn description(&self, path: &str, files: &dyn Files) -> Value {
         let source = self.source(path, files).ok().flatten();
         let read = source.and_then(|it| file::read(&it, Some(Convention::Helm), None).ok());
@@ -228,7 +230,7 @@ impl Dependency {
     }
 }
 
-/// Returns the files of an archive that say anything about values, as if it were the directory of its chart.
+/// Unpacks the files that matter for values. Their paths start with that of the archive, as if it were a directory.
 fn unpack(archive: &str, files: &dyn Files) -> Result<Memory, Diagnostics> {
     let cannot_read = |why: &str| {
         let error = Diagnostic::error("io", format!("cannot read `{archive}`: {why}"));
@@ -243,7 +245,7 @@ fn unpack(archive: &str, files: &dyn Files) -> Result<Memory, Diagnostics> {
             let mut entry = entry?;
             let path = entry.path()?.slashed().into_owned();
             let Some((_, inner)) = path.split_once('/') else { continue };
-            let name = inner.rsplit('/').next().unwrap_or(inner);
+            let name = probe::file_name(inner);
             if [CHART_FILE, REQUIREMENTS_FILE, BASE_FILE, SCHEMA_FILE].contains(&name)
                 || is_archive(name)
             {
@@ -263,14 +265,10 @@ fn keys_in(path: &str) -> Vec<Key> {
     path.split('.').filter(|name| !name.is_empty()).map(Key::new).collect()
 }
 
-fn member<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {
-    value.as_map()?.get(Key::new(name))
-}
-
 fn text<'v>(value: &'v Value, name: &str) -> &'v str {
-    member(value, name).and_then(Value::as_str).unwrap_or_default()
+    value.step(name.into()).and_then(Value::as_str).unwrap_or_default()
 }
 
 fn elements<'v>(value: &'v Value, name: &str) -> impl Iterator<Item = &'v Value> + use<'v> {
-    member(value, name).and_then(Value::as_seq).into_iter().flatten()
+    value.step(name.into()).and_then(Value::as_seq).into_iter().flatten()
 }

@@ -9,25 +9,28 @@ pub(crate) mod values;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::{Files, path};
 
+use crate::probe::file_name;
+
 pub(crate) const CHART_FILE: &str = "Chart.yaml";
 pub(crate) const BASE_FILE: &str = "values.yaml";
 pub(crate) const SCHEMA_FILE: &str = "values.schema.json";
 
 /// Whether a file is YAML with a name such as `values-live.yaml` or `live.values.yaml`.
 pub(crate) fn is_values_file(path: &str) -> bool {
-    let name = path.rsplit('/').next().unwrap_or(path);
-    let mut words = name.split(['.', '-', '_']);
+    let mut words = file_name(path).split(['.', '-', '_']);
     matches!(words.next_back(), Some("yaml" | "yml")) && words.any(|word| word == "values")
 }
 
-/// Returns the directory of the chart whose defaults a file has.
+/// Returns the directory of a chart, if the file is its `values.yaml`.
 pub(crate) fn chart_of<'p>(file: &'p str, files: &dyn Files) -> Option<&'p str> {
     let directory = path::parent(file);
-    let is_base = file.rsplit('/').next() == Some(BASE_FILE);
+    let is_base = file_name(file) == BASE_FILE;
     (is_base && files.exists(&path::join(directory, CHART_FILE))).then_some(directory)
 }
 
-/// Helm cuts a file at each line `---` before it parses the parts. So a directive loses its document.
+/// Fails if a document starts with a directive such as `%YAML 1.1`, or has a value on its line `---`.
+///
+/// Helm cuts a file at each line `---` before it parses the parts, so it can read neither.
 pub(crate) fn check_separator(document: &SourceFile) -> Result<(), Diagnostics> {
     let line = document.text().lines().next().unwrap_or_default();
     let after_marker = line.strip_prefix("--- ").unwrap_or_default().trim();
@@ -42,7 +45,9 @@ pub(crate) fn check_separator(document: &SourceFile) -> Result<(), Diagnostics> 
         .into())
 }
 
-/// Returns the directory of the chart that an environment installs, given its lowest file.
+/// Returns the directory of the chart that an environment installs, given the lowest file of that environment.
+///
+/// That file is the chart's `values.yaml`. If the chart has none, it is any file beside `Chart.yaml`.
 pub(crate) fn chart_under<'p>(file: &'p str, files: &dyn Files) -> Option<&'p str> {
     let directory = path::parent(file);
     let has = |name| files.exists(&path::join(directory, name));

@@ -1,4 +1,4 @@
-//! Computes the values of a release from the given files and the defaults of its charts.
+//! Computes the values of a Helm release from the *given* files, which Helm gets with `-f`, and the defaults of its charts.
 //!
 //! Helm takes three steps, and so does [`release`]:
 //!
@@ -35,7 +35,7 @@ pub(crate) struct Subchart {
     pub dependency: Dependency,
 }
 
-/// A chart in the steps.
+/// A chart with its subcharts, as the three steps change it.
 struct Node<'d> {
     defaults: Map,
     children: Vec<(&'d Dependency, Self)>,
@@ -47,7 +47,7 @@ enum Nulls {
     Delete,
 }
 
-/// `given` is the merge of the files that Helm gets with `-f`.
+/// Takes the three steps. `given` is the merge of the given files, and `defaults` is the chart's `values.yaml`.
 pub(crate) fn release(
     given: &Map,
     defaults: &Map,
@@ -99,7 +99,7 @@ impl<'d> Node<'d> {
         Self { defaults, children }
     }
 
-    /// Takes step 1. `values` are those of this chart.
+    /// Removes the subcharts that a condition or a tag turns off (step 1). `values` are those of this chart.
     fn drop_disabled(&mut self, values: &Map, outer_tags: &Map) {
         let own_tags = map_at(&self.defaults, &[Key::new("tags")]);
         let tags = overlay(&own_tags.cloned().unwrap_or_default(), outer_tags);
@@ -110,11 +110,12 @@ impl<'d> Node<'d> {
         }
     }
 
-    /// Takes step 2.
+    /// Adds the defaults of the subcharts and their `import-values` to the defaults of this chart (step 2).
     fn import(&mut self) -> Result<(), Diagnostics> {
         for (_, child) in &mut self.children {
             child.import()?;
         }
+        // Helm skips this step for a chart whose `Chart.yaml` lists no enabled dependency.
         if self.children.iter().all(|(dependency, _)| dependency.origin.is_none()) {
             return Ok(());
         }
@@ -144,7 +145,7 @@ impl<'d> Node<'d> {
             let defaults = map_at(&self.defaults, &[key]);
             let mut own = match (defaults, map_at(given, &[key]), values.get(key)) {
                 (Some(defaults), Some(given), _) => overlay(defaults, given),
-                // Nothing shows what these nulls delete, so they stay in sight.
+                // The repository lacks the subchart. Keep the parent's nulls, because the defaults that they delete are unknown.
                 (Some(defaults), None, Some(value))
                     if dependency.chart.is_none() && value.as_map().is_some() =>
                 {
@@ -163,6 +164,7 @@ impl<'d> Node<'d> {
         Ok(values)
     }
 
+    /// Adds the subcharts at any depth to a list. `path` leads to the values of this chart.
     fn list(&self, path: &[Key], subcharts: &mut Vec<Subchart>) {
         for (dependency, child) in &self.children {
             let subchart = Subchart { parent: path.to_vec(), dependency: (*dependency).clone() };
@@ -185,7 +187,7 @@ fn is_enabled(dependency: &Dependency, values: &Map, tags: &Map) -> bool {
     set.is_empty() || set.contains(&true)
 }
 
-/// Gives the values of a subchart the `global` of its parent. That wins, except where only one of the two has a map.
+/// Gives the values of a subchart the `global` of its parent. For each key the parent wins, unless only one of the two has a map.
 fn with_globals(own: &Map, parent: &Map) -> Map {
     let key = Key::new(GLOBAL);
     let globals_in =
@@ -193,15 +195,15 @@ fn with_globals(own: &Map, parent: &Map) -> Map {
     let (Some(lower), Some(upper)) = (globals_in(own), globals_in(parent)) else {
         return own.clone();
     };
+    let is_map = |value: &Value| value.as_map().is_some();
     let mut fitting = upper.entries().to_vec();
-    fitting.retain(|entry| {
-        lower
-            .get(entry.key)
-            .is_none_or(|it| it.as_map().is_some() == entry.value.as_map().is_some())
-    });
+    fitting
+        .retain(|entry| lower.get(entry.key).is_none_or(|own| is_map(own) == is_map(&entry.value)));
     with_map(own, key, overlay(&lower, &Map::new(fitting)))
 }
 
+/// Fills in the keys that `given` lacks. A given `null` deletes its default.
+///
 /// The readers limit the depth of values, and so the recursion.
 fn with_defaults(given: &Map, defaults: &Map, is_root: bool) -> Map {
     let mut entries = Vec::new();
@@ -230,12 +232,12 @@ fn with_defaults(given: &Map, defaults: &Map, is_root: bool) -> Map {
     Map::new(entries)
 }
 
-/// A marked `null` stands for a secret.
+/// Whether a value is a real `null`. A `null` with a mark stands for a secret.
 fn is_unset(value: &Value) -> bool {
     value.is_null() && value.marks().is_empty()
 }
 
-pub(crate) fn map_at<'m>(values: &'m Map, path: &[Key]) -> Option<&'m Map> {
+fn map_at<'m>(values: &'m Map, path: &[Key]) -> Option<&'m Map> {
     path.iter().try_fold(values, |map, key| map.get(*key)?.as_map())
 }
 
@@ -243,7 +245,7 @@ pub(crate) fn path_of(keys: &[Key]) -> Path {
     keys.iter().fold(Path::ROOT, |path, key| path.join(*key))
 }
 
-/// Puts a map below some keys. They get the location of its first one.
+/// Wraps a map in some keys, so that `[a, b]` gives `{a: {b: map}}`. They get the location of the map's first key.
 pub(crate) fn nested(path: &[Key], map: Map) -> Map {
     path.iter().rev().fold(map, |inner, key| with_map(&Map::default(), *key, inner))
 }

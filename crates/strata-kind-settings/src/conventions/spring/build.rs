@@ -1,13 +1,14 @@
-//! Looks at the build around a directory of resources: its version of Spring Boot, and its other modules.
+//! Looks at the Maven or Gradle build around a directory of resources.
+//!
+//! Its version of Spring Boot decides which settings are refused, and its other modules may have an imported file.
 
 use std::sync::LazyLock;
 
 use regex::Regex;
-use strata_codec::Limits;
 use strata_files::gitignore::is_ignored_and_absent;
 use strata_files::{Entries, Files, path, walk};
 
-use crate::environments::repository::{directories_above, has_files, top_of_repository};
+use crate::probe::{self, directories_above, has_files, top_of_repository};
 
 const BUILD_FILES: [&str; 7] = [
     "pom.xml",
@@ -37,7 +38,7 @@ static VERSION: LazyLock<Regex> = LazyLock::new(|| {
 pub(super) fn boot_version(files: &dyn Files, resources: &str) -> Option<(u32, u32)> {
     for directory in directories_above(files, resources) {
         for name in BUILD_FILES {
-            if let Ok(Some(bytes)) = files.read(&path::join(&directory, name), Limits::BYTES as u64)
+            if let Some(bytes) = probe::contents(files, &path::join(&directory, name))
                 && let Some(found) =
                     VERSION.captures(&format!("\n{}", String::from_utf8_lossy(&bytes)))
             {
@@ -75,11 +76,10 @@ fn has_module_with(files: &dyn Files, directory: &str, resource: &str, depth: us
     if depth == 0 {
         return false;
     }
-    let mut children =
-        files.list(directory, Entries::Directories).ok().flatten().unwrap_or_default();
-    children
-        .retain(|name| walk::enters(name) && !["src", "target", "build"].contains(&name.as_str()));
-    children
-        .iter()
-        .any(|name| has_module_with(files, &path::join(directory, name), resource, depth - 1))
+    let may_be_module =
+        |name: &str| walk::enters(name) && !["src", "target", "build"].contains(&name);
+    probe::list(files, directory, Entries::Directories).iter().any(|name| {
+        may_be_module(name)
+            && has_module_with(files, &path::join(directory, name), resource, depth - 1)
+    })
 }

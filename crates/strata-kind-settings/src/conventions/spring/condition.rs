@@ -1,4 +1,7 @@
-//! Says when a section applies: `on-profile`, the older `spring.profiles`, and `on-cloud-platform`.
+//! Decides whether a section of a Spring file applies to an environment.
+//!
+//! A section can have a condition such as `spring.config.activate.on-profile: prod & !eu`, the older
+//! `spring.profiles`, or `spring.config.activate.on-cloud-platform`.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, one_line};
 use strata_site::model::source::span;
@@ -28,7 +31,7 @@ const LEGACY: &[&str] = &["spring", "profiles"];
 /// An expression has at most this many bytes, which limits the recursion.
 const MAX_LENGTH: usize = 1000;
 
-/// The search for profiles that satisfy a condition tries all sets of its first so many.
+/// [`Condition::satisfy`] tries all combinations of at most this many profiles.
 const MAX_COMBINED: usize = 10;
 
 #[derive(Default)]
@@ -120,11 +123,14 @@ impl Condition {
         names
     }
 
-    /// Adds the fewest profiles to the given ones with which it holds, and its platform.
+    /// Makes up an environment in which the condition holds, and returns the parts of its name.
+    ///
+    /// Those are the `given` profiles, as few others as possible, and the platform of the condition.
     pub(super) fn satisfy(&self, given: &[String]) -> Option<Vec<String>> {
         let mut candidates = self.profiles();
         candidates.retain(|name| !given.contains(name));
         candidates.truncate(MAX_COMBINED);
+        // Each bit of a set stands for one candidate.
         let mut sets: Vec<u32> = (0..1 << candidates.len()).collect();
         sets.sort_by_key(|set| set.count_ones());
         for set in sets {

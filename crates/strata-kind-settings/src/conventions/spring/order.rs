@@ -1,4 +1,4 @@
-//! Finds the active profiles of one run, and the order of its sections.
+//! Finds the profiles that are active in one environment of Spring, and the order of its sections.
 //!
 //! Spring reads in two passes. The first takes the sections that need no profile, and they say which profiles are
 //! active. The second adds the other sections, and the files of these profiles.
@@ -45,7 +45,7 @@ struct Pass<'p, 'r> {
     platform: Option<&'p str>,
     /// `None` in the first pass.
     profiles: Option<Vec<String>>,
-    /// For the imports of the base, the files of a profile such as `db-prod.yml`. They come last.
+    /// Files such as `db-prod.yml` for an import of `db.yml` in `application.yml`. Spring reads them last.
     deferred: Vec<String>,
     run: Run,
 }
@@ -70,7 +70,7 @@ impl Run {
         let names = given_names(environment);
         let platform = names.iter().find_map(|name| platform_in(name));
         let mut given = names.clone();
-        // A file shows that such a name is a profile too.
+        // `on-kubernetes` names a platform. It is a profile too only if `application-on-kubernetes.yml` exists.
         given.retain(|name| {
             let mut own_files = files_named(directory, &format!("application-{name}"));
             platform_in(name).is_none() || own_files.any(|file| exists(&file))
@@ -136,7 +136,7 @@ impl Pass<'_, '_> {
         profiles
     }
 
-    /// Before Spring Boot 2.4, the file or section of a profile could include others. Now that is an error.
+    /// Lists the profiles that the file or a section of `profile` includes. Spring Boot 2.4 and later refuse that.
     fn included_by(&mut self, profile: &str, first: &Run) -> Vec<String> {
         let mut sections = first.skipped.clone();
         sections.retain(|placed| placed.section.condition.needs_profiles());
@@ -146,7 +146,9 @@ impl Pass<'_, '_> {
         let mut included = Vec::new();
         for placed in &sections {
             if placed.section.condition.holds(&[profile.to_owned()], self.platform) {
-                included.extend(profile_setting(placed, "include").unwrap_or_default());
+                let names =
+                    names_at(&placed.section.properties, &["spring", "profiles", "include"]);
+                included.extend(names.unwrap_or_default());
             }
         }
         included
@@ -196,10 +198,11 @@ impl Pass<'_, '_> {
     fn read_imports(&mut self, placed: &PlacedSection, is_for_profile: bool, depth: usize) {
         let imports = filled_names(placed, IMPORT, &self.run.active, self.cache.reader.files);
         for import in imports.unwrap_or_default() {
-            let location = import.strip_prefix("optional:").unwrap_or(&import);
-            let target = self.imported_path(location, &placed.file);
-            let Some(target) = target.filter(|_| depth < MAX_IMPORT_DEPTH) else {
-                // The rest of an address may have a password.
+            let location = import.trim_prefix("optional:");
+            let is_too_deep = depth >= MAX_IMPORT_DEPTH;
+            let (Some(target), false) = (self.imported_path(location, &placed.file), is_too_deep)
+            else {
+                // Name only the scheme, because the rest of an address may have a password.
                 let kind = location.split_once(':').map(|(scheme, _)| scheme);
                 let kind = kind.filter(|scheme| scheme.bytes().all(|b| b.is_ascii_lowercase()));
                 self.run.unknown.push(format!("an import from `{}:`", kind.unwrap_or("file")));
@@ -210,7 +213,8 @@ impl Pass<'_, '_> {
             } else {
                 vec![target.clone()]
             };
-            if location == import && !files.iter().any(|file| (self.exists)(file)) {
+            let is_required = location == import;
+            if is_required && !files.iter().any(|file| (self.exists)(file)) {
                 self.note_missing_import(location, &target, placed);
             }
             for file in &files {
@@ -235,6 +239,7 @@ impl Pass<'_, '_> {
         }
     }
 
+    /// Records a required import that the resources lack. It is unknown if the class path may have it, and else an error.
     fn note_missing_import(&mut self, location: &str, target: &str, importer: &PlacedSection) {
         let files = self.cache.reader.files;
         let known = self.cache.supplied_imports.entry(target.to_owned());
@@ -252,7 +257,7 @@ impl Pass<'_, '_> {
             Some(name) => (self.directory, name.trim_start_matches('/')),
             None => (path::parent(importer), location),
         };
-        let name = name.strip_prefix("./").unwrap_or(name);
+        let name = name.trim_prefix("./");
         let (name, is_readable) = match name.strip_suffix('/') {
             Some(inner) => (inner, true),
             None => (name, EXTENSIONS.contains(&name.rsplit_once('.')?.1)),
@@ -280,17 +285,13 @@ fn filled_names(
     let mut properties = Vec::new();
     for property in placed.section.properties.iter().filter(|property| sets_list(property, path)) {
         let mut filled = property.clone();
-        // Past a limit it stays as it is written, and filling all values gives the error.
+        // Ignore an exceeded limit here. `Resolver::fill_all` reports it later.
         if let Ok(Some(value)) = resolver.fill(&property.value) {
             filled.value = value;
         }
         properties.push(filled);
     }
     names_at(&properties, path)
-}
-
-fn profile_setting(placed: &PlacedSection, name: &str) -> Option<Vec<String>> {
-    names_at(&placed.section.properties, &["spring", "profiles", name])
 }
 
 /// Reads `spring.profiles.group`. The highest section that names a group gives its members.

@@ -157,15 +157,14 @@ impl<'r> Resolver<'r> {
         Ok(filling)
     }
 
-    /// Only a name in the form `db.pool-size` finds each spelling. Any other must be written alike.
+    /// Finds the value of a name. A canonical name such as `db.pool-size` finds any spelling, and `db.poolSize` only itself.
     fn definition(&self, name: &str) -> Option<Value> {
         let definitions =
             self.definitions.get_or_init(|| Definitions::of(self.sections, self.files));
         let parts = split_key(name, Origin::NONE, Convention::Spring).into_iter();
-        let found = if name
-            .chars()
-            .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "-.[]".contains(c))
-        {
+        let is_canonical =
+            |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "-.[]".contains(c);
+        let found = if name.chars().all(is_canonical) {
             let uniform: Vec<_> =
                 parts.map(|part| Convention::Spring.uniform(&part.name)).collect();
             definitions.by_uniform_name.get(&uniform)

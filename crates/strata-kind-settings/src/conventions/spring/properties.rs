@@ -16,6 +16,7 @@ struct Scanner<'s> {
     is_latin_1: bool,
 }
 
+/// Returns a section for each document that has properties.
 pub(super) fn parse(file: &SourceFile, is_latin_1: bool) -> Result<Vec<Section>, Diagnostics> {
     let mut scanner = Scanner { file, rest: file.text(), is_latin_1 };
     let mut sections = Vec::new();
@@ -26,12 +27,13 @@ pub(super) fn parse(file: &SourceFile, is_latin_1: bool) -> Result<Vec<Section>,
         let line = scanner.rest.split(['\n', '\r']).next().unwrap_or_default();
         let content = line.trim_start_matches(BLANKS);
         if let Some(sign @ ('#' | '!')) = content.chars().next() {
-            // A separator beside a comment is part of that comment.
+            // `#---` separates documents, unless the line before or after it is a comment.
             if line.trim_end_matches(BLANKS).get(1..) == Some("---") && comment_sign != Some(sign) {
                 if !section.properties.is_empty() {
                     sections.push(std::mem::take(&mut section));
                 }
             } else {
+                // This comment may follow a separator, which then does not count.
                 if section.properties.is_empty() {
                     section = sections.pop().unwrap_or_default();
                 }
@@ -66,7 +68,7 @@ impl Scanner<'_> {
         let key_origin = self.origin();
         let key = self.text_until(&['=', ':', ' ', '\t', '\x0c'])?;
         self.skip_blanks();
-        self.rest = self.rest.strip_prefix(['=', ':']).unwrap_or(self.rest);
+        self.rest = self.rest.trim_prefix(['=', ':']);
         let Some(name) = key.trim().strip_suffix("[]") else {
             let value = self.value(&[])?;
             let path = split_key(key.trim(), key_origin, Convention::Spring);
@@ -76,16 +78,11 @@ impl Scanner<'_> {
         loop {
             let value = self.value(&[','])?;
             let mut path = split_key(name, key_origin, Convention::Spring);
-            path.push(NamePart {
-                name: elements.len().to_string(),
-                is_index: true,
-                origin: key_origin,
-            });
+            let index = elements.len().to_string();
+            path.push(NamePart { name: index, is_index: true, origin: key_origin });
             elements.push(Property { path, value });
-            match self.rest.strip_prefix(',') {
-                Some(rest) => self.rest = rest,
-                None => return Ok(elements),
-            }
+            let Some(rest) = self.rest.strip_prefix(',') else { return Ok(elements) };
+            self.rest = rest;
             if self.rest.is_empty() || self.rest.starts_with(['\n', '\r']) {
                 return Ok(elements);
             }
@@ -133,11 +130,9 @@ impl Scanner<'_> {
                 let digits = self.rest.get(..4).filter(|digits| !digits.starts_with('+'));
                 let Some(Ok(unit)) = digits.map(|digits| u16::from_str_radix(digits, 16)) else {
                     let at = self.offset();
-                    let error = Diagnostic::error(
-                        "settings-properties",
-                        "expected four hexadecimal digits after `\\u`",
-                    );
-                    let error = error.at(self.file.span(at..at), "");
+                    let message = "expected four hexadecimal digits after `\\u`";
+                    let error = Diagnostic::error("settings-properties", message)
+                        .at(self.file.span(at..at), "");
                     return Err(error.hint("write `\\\\` for a backslash").into());
                 };
                 units.push(unit);
@@ -168,8 +163,7 @@ impl Scanner<'_> {
     }
 
     fn skip_line_end(&mut self) {
-        self.rest = self.rest.strip_prefix('\r').unwrap_or(self.rest);
-        self.rest = self.rest.strip_prefix('\n').unwrap_or(self.rest);
+        self.rest = self.rest.trim_prefix('\r').trim_prefix('\n');
     }
 
     fn offset(&self) -> usize {

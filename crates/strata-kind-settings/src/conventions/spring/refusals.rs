@@ -21,6 +21,7 @@ struct WrittenList {
     has_start: bool,
 }
 
+/// Lists the errors of one environment. `directory` has its resources.
 pub(super) fn of_run(run: &Run, directory: &str, files: &dyn Files) -> Diagnostics {
     let mut errors = of_profiles(run, directory, files);
     for (location, place) in &run.missing_imports {
@@ -60,25 +61,26 @@ fn of_profiles(run: &Run, directory: &str, files: &dyn Files) -> Diagnostics {
     errors
 }
 
-/// A file or a section that needs a profile cannot choose the profiles.
+/// Reports a setting such as `spring.profiles.active` in a file or a section that itself needs a profile.
 fn misplaced_setting(run: &Run, placed: &PlacedSection) -> Option<Diagnostic> {
-    let (part, names) = if run.profile_files.contains(&placed.file) {
+    let (part, forbidden) = if run.profile_files.contains(&placed.file) {
         ("file", &["active", "default", "include"][..])
     } else if placed.section.condition.needs_profiles() {
-        // There, Spring accepts the other two.
+        // In a section, Spring accepts `active` and `default`.
         ("section", &["include"][..])
     } else {
         return None;
     };
-    let (name, place) = names
-        .iter()
-        .find_map(|name| Some((name, place_of(placed, &["spring", "profiles", name])?)))?;
+    let locate = |name| Some((name, place_of(placed, &["spring", "profiles", name])?));
+    let (name, place) = forbidden.iter().copied().find_map(locate)?;
     let message = format!("Spring refuses `spring.profiles.{name}` in the {part} of a profile");
     let hint = "remove it; `spring.profiles.group` in the base lets one profile bring others";
     Some(Diagnostic::error(REFUSED, message).at(place, "").hint(hint))
 }
 
-/// Spring takes a list whole from one section, so that must have each element up to its last.
+/// Reports the lists that lack an element, such as `hosts[1]` without `hosts[0]`.
+///
+/// Spring takes a list whole from the highest section that has any of it, so a lower section cannot fill the hole.
 fn holes(sections: &[PlacedSection]) -> Vec<Diagnostic> {
     let mut lists: BTreeMap<Vec<String>, WrittenList> = BTreeMap::new();
     for (section, placed) in sections.iter().enumerate() {
@@ -108,6 +110,7 @@ fn holes(sections: &[PlacedSection]) -> Vec<Diagnostic> {
 }
 
 impl WrittenList {
+    /// Drops the elements if they come from a lower section than this one.
     fn forget_below(&mut self, section: usize) {
         if self.section < section {
             self.section = section;

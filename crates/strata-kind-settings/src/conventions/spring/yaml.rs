@@ -20,6 +20,7 @@ pub(super) fn parse(
     sops: Option<&dyn DecryptSops>,
 ) -> Result<Vec<Section>, Diagnostics> {
     // YAML forbids `@` at the start of a value, but Maven replaces `@name@` before Spring reads the file.
+    // So parse such a token as `^name^`, and turn it back afterwards.
     let tokens = maven_tokens(source.text());
     let mut text = source.text().to_string();
     for token in &tokens {
@@ -102,7 +103,7 @@ fn by_yaml_1_1(file: &SourceFile, value: &Value) -> Value {
 
 /// Reads `1:30` as 90. With a leading zero, it stays a string.
 fn base_60(text: &str) -> Option<Value> {
-    let digits = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let digits = text.trim_prefix(['+', '-']);
     if digits.starts_with('0') {
         return None;
     }

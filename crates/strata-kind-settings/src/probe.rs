@@ -1,9 +1,31 @@
-//! Looks at the directories around a site that still belong to its repository.
+//! Looks at files and directories for the parts of this crate that search, and so report no errors.
+//!
+//! A file or a directory that cannot be read counts as missing. For example, the volume of a database has no settings.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use strata_files::path::PathExt as _;
-use strata_files::{Entries, Files};
+use strata_files::{Contents, Entries, Files, OldAndNew};
+
+/// Returns the last name of a path.
+pub(crate) fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+/// Lists the names in a directory.
+pub(crate) fn list(files: &dyn Files, directory: &str, entries: Entries) -> Vec<String> {
+    files.list(directory, entries).ok().flatten().unwrap_or_default()
+}
+
+pub(crate) fn contents(files: &dyn Files, path: &str) -> Option<Contents> {
+    files.read(path, strata_codec::Limits::BYTES as u64).ok()?
+}
+
+/// Whether two revisions have the same bytes at a path, or both lack the file.
+pub(crate) fn is_unchanged(revisions: &OldAndNew<Arc<dyn Files>>, path: &str) -> bool {
+    contents(&*revisions.old, path).as_deref() == contents(&*revisions.new, path).as_deref()
+}
 
 /// Returns the absolute path of the repository that has a directory.
 pub(crate) fn top_of_repository(files: &dyn Files, directory: &str) -> Option<String> {
@@ -27,5 +49,5 @@ pub(crate) fn directories_above(files: &dyn Files, directory: &str) -> Vec<Strin
 
 /// Whether a directory has any file right in it.
 pub(crate) fn has_files(files: &dyn Files, directory: &str) -> bool {
-    matches!(files.list(directory, Entries::Files), Ok(Some(names)) if !names.is_empty())
+    !list(files, directory, Entries::Files).is_empty()
 }
