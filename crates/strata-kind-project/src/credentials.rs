@@ -12,7 +12,7 @@ use strata_manifest::credentials::OF_REQUEST;
 use strata_site::secrets::content;
 use strata_value::{Key, Path, Step, Value};
 
-/// Lists the paths of those values, each from its root key on. `section` is the section `ccm`.
+/// Lists the paths of the credentials, such as `[mirror, login]`. `section` is the section `ccm` of the document.
 pub(super) fn paths(section: &Value) -> Vec<Vec<Key>> {
     let mut paths = Vec::new();
     for (place, leaf) in section.leaves() {
@@ -49,6 +49,7 @@ pub(super) fn paths_in_jet(text: &str) -> Vec<Vec<Key>> {
     paths
 }
 
+/// Whether the property at this path takes a credential, as `password` and each entry of `headers` do.
 fn is_credential(place: &Path) -> bool {
     match place.steps() {
         [.., Step::Key(map), _] if map.as_str() == Some("headers") => true,
@@ -57,7 +58,9 @@ fn is_credential(place: &Path) -> bool {
     }
 }
 
-/// Leaves out the expressions, puts a probe in place of the reference, and looks for it among the passwords.
+/// Whether a reference is in the password of a URL, as in `https://me:${ Data.token }@example.com`.
+///
+/// It replaces the reference with a probe, drops the other expressions, and looks for the probe among the passwords.
 fn is_password_of_url(template: &str, reference: &Range<usize>) -> bool {
     const PROBE: &str = "\0";
     let mut text = String::new();

@@ -1,4 +1,4 @@
-//! Fetches the modules that a layered project takes from git, and pins their commits.
+//! Fetches the modules that a layered project takes from git, and pins their commits, for `strata fetch modules`.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -19,9 +19,9 @@ use crate::outside::Outside;
 
 /// Brings the modules of one root module into the cache, and keeps its lock file.
 pub struct ModuleLocker<'l> {
-    /// Whether each name gets its present commit, instead of the pinned one.
+    /// Whether each branch or tag gets its present commit, instead of the pinned one.
     pub updates: bool,
-    /// Otherwise a lock file that does not fit the configuration is an error.
+    /// Whether it may change the lock file. Otherwise, one that does not fit the configuration is an error.
     pub may_write: bool,
     root_module: PathBuf,
     cache: &'l Cache,
@@ -42,16 +42,11 @@ pub struct LockUpdate {
 impl<'l> ModuleLocker<'l> {
     /// It may write, but does not update.
     pub fn new(root_module: &Path, cache: &'l Cache, servers: &'l Servers) -> Self {
-        Self {
-            updates: false,
-            may_write: true,
-            root_module: root_module.to_owned(),
-            cache,
-            servers,
-        }
+        let root_module = root_module.to_owned();
+        Self { updates: false, may_write: true, root_module, cache, servers }
     }
 
-    /// Fails if the configuration or its lock file cannot be read.
+    /// Fetches all modules, and brings the lock file up to date. Fails if the configuration or that file cannot be read.
     pub fn update(&self, sources: &Arc<SourceMap>) -> Result<LockUpdate, Failure> {
         let path = PathBuf::from(join(&self.root_module.slashed(), Lock::FILE_NAME));
         let before = match fs::read(&path) {
@@ -83,9 +78,8 @@ impl<'l> ModuleLocker<'l> {
         if update.has_written && !self.may_write {
             let message = format!("`{}` does not fit the sources of the modules", path.slashed());
             let hint = "run `strata fetch modules` without `--locked`, and commit the file";
-            return Err(Failure::of_operation(
-                Diagnostic::error("config-lock", message).hint(hint),
-            ));
+            let error = Diagnostic::error("config-lock", message).hint(hint);
+            return Err(Failure::of_operation(error));
         }
         if update.has_written {
             write(&path, before.as_deref(), &new)?;
@@ -131,9 +125,8 @@ impl<'l> ModuleLocker<'l> {
                 Some(commit)
             }
             Err(error) => {
-                update
-                    .messages
-                    .push(Diagnostic { severity: Severity::Error, ..error.at(span, "") });
+                let error = error.at(span, "");
+                update.messages.push(Diagnostic { severity: Severity::Error, ..error });
                 None
             }
         }

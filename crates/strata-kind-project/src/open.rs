@@ -1,16 +1,17 @@
 //! Reads a configuration and the inputs of its variables. Every command opens a layered project here.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{SourceFile, SourceMap, Span};
 use strata_files::Files;
 use strata_files::path::PathExt as _;
-use strata_manifest::{Configuration, Failure, GitSource, Inputs, Inventory, Lock, SharedModules};
+use strata_manifest::{Configuration, Failure, GitSource, Inputs, Lock, SharedModules};
 use strata_site::layers::Reading;
 
 use crate::directory::Directory;
+use crate::outside::{self, Outside};
 
 /// One version of a project's files. No path inside its two directories may lead through a symbolic link.
 pub trait ProjectFiles {
@@ -23,22 +24,8 @@ pub trait ProjectFiles {
     /// Reads the manifest or the vars file.
     fn text(&self, path: &Path) -> Result<Arc<str>, Failure>;
 
-    /// Without these, the project has only its own modules, and cannot list hosts.
-    fn outside(&self) -> Option<&dyn OutsideFiles> {
-        None
-    }
-}
-
-/// What a project may read outside its two directories.
-pub trait OutsideFiles: Send + Sync {
-    /// Returns the directory so many levels above the root module, unless that is outside the repository.
-    fn above(&self, root_module: &Path, levels: usize) -> Option<PathBuf>;
-
-    /// Opens the files of a commit, if it was fetched.
-    fn commit(&self, id: &str) -> Result<Option<Arc<dyn Files>>, Failure>;
-
-    /// Reads the saved facts of all hosts, if there are any.
-    fn inventory(&self, sources: &SourceMap) -> Result<Option<Arc<Inventory>>, Failure>;
+    /// Returns what the project may read elsewhere. With `None`, it has only its own modules, and cannot list hosts.
+    fn outside(&self) -> Option<&Outside>;
 }
 
 /// The modules that one root module may call.
@@ -51,7 +38,7 @@ struct Shared<'s> {
 pub struct OpenProject<'s> {
     /// The root module, and the modules that it calls.
     pub configuration: Configuration,
-    /// They read each layer when a host needs it.
+    /// The values of its variables. Each layer is read when a host first needs it.
     pub inputs: Inputs<'s>,
     pub(super) manifest: Option<Arc<SourceFile>>,
 }
@@ -113,8 +100,10 @@ impl<'s> OpenProject<'s> {
 
 impl SharedModules for Shared<'_> {
     fn above(&self, levels: usize) -> Result<Option<Arc<dyn Files>>, Failure> {
-        let directory =
-            self.files.outside().and_then(|outside| outside.above(self.root_module, levels));
+        if self.files.outside().is_none() {
+            return Ok(None);
+        }
+        let directory = outside::directory_above(self.root_module, levels);
         directory.map(|directory| self.files.root_module(&directory)).transpose()
     }
 
@@ -127,7 +116,7 @@ impl SharedModules for Shared<'_> {
 #[derive(Clone)]
 pub struct ProjectReading {
     pub site: Reading,
-    pub outside: Option<Arc<dyn OutsideFiles>>,
+    pub outside: Option<Arc<Outside>>,
 }
 
 impl ProjectFiles for ProjectReading {
@@ -143,7 +132,7 @@ impl ProjectFiles for ProjectReading {
         crate::manifest::main_text(&path.slashed(), &self.site).map_err(Failure::of_operation)
     }
 
-    fn outside(&self) -> Option<&dyn OutsideFiles> {
+    fn outside(&self) -> Option<&Outside> {
         self.outside.as_deref()
     }
 }

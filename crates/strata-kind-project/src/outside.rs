@@ -15,12 +15,12 @@ use strata_repository::{OpenSite, Settings, real, settings, shortened};
 use strata_site::layers::Reading;
 use strata_sources::ConfigurationFiles;
 
+use crate::ProjectReading;
 use crate::compile::{HostFinder, cannot_open};
-use crate::{OutsideFiles, ProjectReading};
 
 #[derive(Default)]
-pub(crate) struct Outside {
-    pub cache: Option<Cache>,
+pub struct Outside {
+    cache: Option<Cache>,
     /// The argument of `--facts`. It counts only if it has more than one host.
     given_facts: Option<PathBuf>,
     site_facts: Option<PathBuf>,
@@ -51,16 +51,32 @@ impl Outside {
         Self { version, ..Self::new(self.cache.clone(), None, self.facts().map(Path::to_owned)) }
     }
 
-    /// Where the facts of all hosts are.
-    pub(crate) fn facts(&self) -> Option<&Path> {
-        let given = self.given_facts.as_deref();
-        given
-            .filter(|path| given == self.site_facts.as_deref() || is_fleet(path))
-            .or(self.site_facts.as_deref())
+    /// Returns where the facts of all hosts are.
+    fn facts(&self) -> Option<&Path> {
+        match &self.given_facts {
+            Some(given) if self.given_facts == self.site_facts || is_fleet(given) => Some(given),
+            _ => self.site_facts.as_deref(),
+        }
     }
 
-    pub(crate) fn place(&self) -> Place<'_> {
-        self.version.as_deref().map_or(Place::Disk, Place::Version)
+    /// Opens the files of a commit, if it was fetched.
+    pub(crate) fn commit(&self, id: &str) -> Result<Option<Arc<dyn Files>>, Failure> {
+        let Some(tree) = self.cache.as_ref().and_then(|cache| cache.tree(id)) else {
+            return Ok(None);
+        };
+        let files = ConfigurationFiles::open(&tree).map_err(|error| cannot_open(&tree, &error))?;
+        Ok(Some(Arc::new(files)))
+    }
+
+    /// Reads the saved facts of all hosts, if there are any.
+    pub(crate) fn inventory(&self, sources: &SourceMap) -> Result<Option<Arc<Inventory>>, Failure> {
+        if let Some(known) = self.inventory.get() {
+            return Ok(Some(Arc::clone(known)));
+        }
+        let Some(facts) = self.facts() else { return Ok(None) };
+        let place = self.version.as_deref().map_or(Place::Disk, Place::Version);
+        let inventory = HostFinder::default().inventory(facts, place, sources)?;
+        Ok(Some(Arc::clone(self.inventory.get_or_init(|| Arc::new(inventory)))))
     }
 }
 
@@ -69,32 +85,14 @@ pub(crate) fn project_reading(site: &OpenSite, reading: Reading) -> ProjectReadi
     ProjectReading { site: reading, outside: Some(Outside::of(site)) }
 }
 
-impl OutsideFiles for Outside {
-    fn above(&self, root_module: &Path, levels: usize) -> Option<PathBuf> {
-        let top = settings::find(root_module, ".git");
-        let top = top.or_else(|| settings::find(root_module, Settings::FILE_NAME))?;
-        if !real(root_module).ancestors().nth(levels)?.starts_with(real(&top)) {
-            return None;
-        }
-        let mut written = root_module.to_owned();
-        written.extend(std::iter::repeat_n("..", levels));
-        Some(shortened(&written))
+/// Returns the directory so many levels above a root module. It must be in the repository, or without git, in the site.
+pub(crate) fn directory_above(root_module: &Path, levels: usize) -> Option<PathBuf> {
+    let top = settings::find(root_module, ".git");
+    let top = top.or_else(|| settings::find(root_module, Settings::FILE_NAME))?;
+    if !real(root_module).ancestors().nth(levels)?.starts_with(real(&top)) {
+        return None;
     }
-
-    fn commit(&self, id: &str) -> Result<Option<Arc<dyn Files>>, Failure> {
-        let Some(tree) = self.cache.as_ref().and_then(|cache| cache.tree(id)) else {
-            return Ok(None);
-        };
-        let files = ConfigurationFiles::open(&tree).map_err(|error| cannot_open(&tree, &error))?;
-        Ok(Some(Arc::new(files)))
-    }
-
-    fn inventory(&self, sources: &SourceMap) -> Result<Option<Arc<Inventory>>, Failure> {
-        if let Some(known) = self.inventory.get() {
-            return Ok(Some(Arc::clone(known)));
-        }
-        let Some(facts) = self.facts() else { return Ok(None) };
-        let inventory = HostFinder::default().inventory(facts, self.place(), sources)?;
-        Ok(Some(Arc::clone(self.inventory.get_or_init(|| Arc::new(inventory)))))
-    }
+    let mut written = root_module.to_owned();
+    written.extend(std::iter::repeat_n("..", levels));
+    Some(shortened(&written))
 }

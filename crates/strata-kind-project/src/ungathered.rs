@@ -1,4 +1,8 @@
-//! The levels that read a fact which each run gathers. If the saved facts of a host lack it, any of their layers may apply.
+//! Finds the layers that a host may read in a real run, although its saved facts select none of them.
+//!
+//! Each run gathers built-in facts such as `facts.host.info.os`. If a level has one in its path and the saved facts of
+//! a host lack it, then any layer of that level may apply. A lookup doubts the keys of those layers, and a diff shows
+//! their changes.
 
 use std::sync::LazyLock;
 
@@ -9,7 +13,7 @@ use strata_value::Key;
 
 use crate::document::DocumentForm;
 
-/// Such as `facts.host.info`.
+/// The facts that each run gathers, such as `facts.host.info`.
 static GATHERED: LazyLock<Vec<String>> = LazyLock::new(|| {
     strata_facts::built_in_facts().iter().map(|name| format!("facts.{name}")).collect()
 });
@@ -47,7 +51,7 @@ pub(crate) fn possible_layers<'f>(
     })
 }
 
-/// Returns a doubt if such a layer has a root key.
+/// Returns a doubt if one of the layers that a host may read has the root key.
 pub(crate) fn doubts(fleet: &LayeredFleet, host: HostId, key: Key) -> Vec<Doubt> {
     for level in &fleet.table.levels {
         if lacking_fact(fleet, level, host).is_some()

@@ -42,7 +42,7 @@ pub(crate) fn find(search: &Search<'_>, tree: &TreeOptions) -> Option<ProjectSit
     Some(ProjectSite { project, home: home.to_owned() })
 }
 
-/// Whether the facts here are for a site of another kind. A site file has room for only one with facts.
+/// Whether another kind that has facts, such as Puppet, finds a site here. A site file has room for only one of them.
 fn has_rival(search: &Search<'_>, tree: &TreeOptions) -> bool {
     let here = Search { may_go_up: false, ..*search };
     search.kinds.iter().any(|kind| {
@@ -53,7 +53,9 @@ fn has_rival(search: &Search<'_>, tree: &TreeOptions) -> bool {
     })
 }
 
-/// A resource of one of Strata's types decides. Without one, a root module needs hosts, and only blocks that Strata has.
+/// Whether a directory has HCL for Strata. One resource of a built-in type, such as `file`, is enough.
+///
+/// Otherwise the site must have hosts, and the files only blocks that Strata has.
 fn is_root_module(directory: &Path, has_hosts: bool) -> bool {
     let files = disk();
     let directory = join(".", &directory.slashed());

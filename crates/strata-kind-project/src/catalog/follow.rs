@@ -1,4 +1,4 @@
-//! Follows variables and secrets into the catalogs of a layered project.
+//! Follows the values of a layered project into its configuration: what a name evaluates to, and which values it uses as secrets.
 
 use hashbrown::HashMap;
 use strata_files::OldAndNew;
@@ -13,14 +13,16 @@ use strata_value::secret_content::Tie;
 
 use super::compile;
 
+/// Returns the value of a name such as `local.url` for one host, once for each instance of its module.
+///
+/// If the host does not compile, the only item is its failure.
 pub(crate) fn evaluate_name(name: &NamedValue<'_>) -> Vec<State> {
     let compiled = match compile(name.fleet, name.host) {
         Ok(compiled) => compiled,
-        Err(failure) => {
-            let error = failure.diagnostics.first().filter(|_| !failure.is_opaque());
-            return vec![error.map_or(State::Unknown, |error| {
-                State::failed(&without_values(error.clone()).into(), &name.fleet.sources)
-            })];
+        Err(failure) if failure.is_opaque() => return vec![State::Unknown],
+        Err(mut failure) => {
+            let first_error = without_values(failure.diagnostics.swap_remove(0));
+            return vec![State::failed(&first_error.into(), &name.fleet.sources)];
         }
     };
     let mut states = Vec::new();

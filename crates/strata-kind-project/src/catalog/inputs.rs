@@ -1,4 +1,7 @@
 //! Finds the variables that a configuration makes secret, and hides them in its other attributes.
+//!
+//! A *secret input* is a value from the layers that has no mark itself, but that the code passes to a place for secrets,
+//! such as the password in a URL. Another attribute must not show the same value in plain text.
 
 use strata_manifest::Step;
 use strata_site::model::SecretInputs;
@@ -13,12 +16,13 @@ impl Compiled<'_> {
         self.secret_inputs.get_or_init(|| self.find_secret_inputs())
     }
 
-    /// Marks the leaves of a value that have a secret input of its derivation.
+    /// Marks the leaves of an attribute's value that may come from a secret input. `derivation` has the steps that compute it.
     pub(super) fn with_inputs_marked(&self, value: &Value, derivation: &[Step]) -> Value {
         let inputs = self.secret_inputs();
         let variables = derivation.iter().filter(|step| step.input.is_some());
         let sources: Vec<_> = variables.filter_map(|step| step.value.as_ref()).collect();
-        // A function may have changed the text, as `base64encode` does. Then only copies and literals are safe.
+        // A function such as `base64encode` may have changed a secret. So if the attribute reads one, each string is
+        // hidden, unless it is a copy of a variable's leaf or a literal in the code.
         let reads_secret = sources.iter().any(|source| inputs.has_leaf(source));
         let is_computed = |text: &str| {
             let mut code =
@@ -47,6 +51,7 @@ impl Compiled<'_> {
         for result in &results {
             result.visit(&mut |_, part| concealed.add_url_passwords(part));
         }
+        // Whether some attribute or output has an input in plain text anyway.
         let is_shown = |input: &str| {
             let shows = |leaf: &Value| {
                 leaf.as_str().is_some_and(|text| text.contains(input) && !content::is_secret(text))

@@ -1,4 +1,7 @@
-//! The lines of an attribute such as `content`, each with the line of its template and its keys.
+//! Explains each line of an attribute such as `content`: which line of a template wrote it, and from which keys.
+//!
+//! The evaluator records a rendered text as *pieces*, one for each literal or interpolation of the template. A piece may
+//! span several lines, and a line may have several pieces. So this cuts the pieces into [`Fragment`]s at line breaks.
 
 use strata_manifest::{Step, TemplatePiece};
 use strata_site::model::reason::Reason;
@@ -8,7 +11,7 @@ use strata_value::{Key, Path, Value};
 
 use super::{Compiled, CompiledResource};
 
-/// A piece of a template, and the part of its text that is in one line.
+/// The part of a piece that is in one line.
 struct Fragment<'f> {
     piece: &'f TemplatePiece,
     /// All that the piece has written.
@@ -31,19 +34,13 @@ impl Compiled<'_> {
         let steps = self.steps(resource, Some(attribute));
         let pieces = trace.pieces_of(text).unwrap_or_else(|| one_piece(text, &steps));
 
-        let mut fragments = fragments_of(text, &pieces).into_iter();
+        let fragments = fragments_of(text, &pieces);
+        let mut by_line = fragments.split_inclusive(|fragment| fragment.text.ends_with('\n'));
         let mut lines = Vec::new();
         for line in text.split_inclusive('\n') {
-            let mut own = Vec::new();
-            for fragment in fragments.by_ref() {
-                let ends_line = fragment.text.ends_with('\n');
-                own.push(fragment);
-                if ends_line {
-                    break;
-                }
-            }
+            let own = by_line.next().unwrap_or_default();
             let mut reasons = Vec::new();
-            for fragment in &own {
+            for fragment in own {
                 for reason in self.reasons_for(fragment, &steps) {
                     if !reasons.contains(&reason) {
                         reasons.push(reason);
@@ -63,7 +60,7 @@ impl Compiled<'_> {
         Some(lines)
     }
 
-    /// Finds the keys and the facts among the `steps` of a derivation that have reached a template as they are.
+    /// Lists the keys and the facts whose values a fragment has, unchanged. `steps` is the derivation of the attribute.
     fn reasons_for(&self, fragment: &Fragment<'_>, steps: &[Step]) -> Vec<Reason> {
         let inputs = fragment.inputs();
         let mut reasons = Vec::new();
@@ -85,6 +82,7 @@ impl Compiled<'_> {
         reasons
     }
 
+    /// Finds the line of the template that has written a fragment.
     fn line_of(
         &self,
         Fragment { piece, whole, breaks_before, .. }: &Fragment<'_>,
@@ -93,8 +91,10 @@ impl Compiled<'_> {
         let start = piece.span.start.checked_sub(file.base())?;
         let end = piece.span.end.checked_sub(file.base())?;
         let mut line = file.line_at(start);
+        // A literal is copied line by line. All lines of an interpolation belong to the line where it starts.
         if piece.inputs.is_empty() {
             let (before, source) = file.text().split_at_checked(start as usize)?;
+            // `~}` has stripped the line breaks at the start of the literal.
             if before.ends_with("~}") {
                 line += leading_breaks(source).saturating_sub(leading_breaks(whole));
             }
@@ -117,7 +117,7 @@ impl Fragment<'_> {
     }
 }
 
-/// Whether a line has a scalar as a word of its own, or is one of its lines.
+/// Whether a line has a scalar as a whole word. For a string with several lines, whether it is one of them.
 fn shows(line: &str, leaf: &Value) -> bool {
     let Some(text) = scalar_text(leaf).filter(|text| !text.is_empty()) else { return false };
     if text.contains('\n') {
@@ -140,7 +140,7 @@ fn leading_breaks(text: &str) -> usize {
     text[..text.len() - text.trim_start().len()].matches('\n').count()
 }
 
-/// Treats a text that no template has written as the result of its attribute's expression, with all that this reads.
+/// Makes a single piece for a text that no template has written. It points to the attribute's expression, and has all its inputs.
 fn one_piece(text: &str, steps: &[Step]) -> Vec<TemplatePiece> {
     let Some(&span) = steps.first().and_then(|step| step.spans.first()) else { return Vec::new() };
     let inputs = steps.iter().filter_map(|step| step.value.clone()).collect();

@@ -1,10 +1,14 @@
-//! The resources that a configuration makes of a host's values.
+//! Compiles the catalog of one host of a layered project, for `catalog`, `diff`, `lint`, `test` and the explorer.
+//!
+//! Unlike the module [`compile`](mod@crate::compile), this decrypts and fetches nothing. An attribute that needs an
+//! encrypted value is *opaque*. The *derivation* of an attribute is the list of [`Step`]s that compute it.
 
 pub(crate) mod follow;
 mod inputs;
 mod lines;
 mod record;
 
+use std::cell::LazyCell;
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Span};
@@ -13,6 +17,7 @@ use strata_manifest::{
     Configuration, Failure, Inspection, Inventory, Resource, Step, TemplateTrace, check_facts,
 };
 use strata_site::layers::{LayeredFleet, facts_along, of_hcl};
+use strata_site::lint::location;
 use strata_site::model::hosts::{Column, numbered};
 use strata_site::model::marks::hidden_if;
 use strata_site::model::{HostId, Location, SecretInputs, host_name, parallel};
@@ -50,7 +55,7 @@ pub struct CompiledResource {
     pub(crate) span: Span,
 }
 
-/// A value that an attribute is computed from. It belongs to the last one before it that has a lower depth.
+/// One step of a derivation. The steps form a tree: each is an input of the nearest earlier step with a lower depth.
 pub struct Derived {
     /// The attribute itself has the depth 0.
     pub depth: usize,
@@ -73,7 +78,7 @@ pub fn compile(fleet: &LayeredFleet, host: HostId) -> Result<Compiled<'_>, Failu
     compile_with(fleet, host, values)
 }
 
-/// `values` must equal those of the host.
+/// Like [`compile`], with a copy of the host's values. A diff passes one that shares its memory with the other side.
 pub(crate) fn compile_with<'f>(
     fleet: &'f LayeredFleet,
     host: HostId,
@@ -101,15 +106,10 @@ pub(crate) fn compile_with<'f>(
             span: inspection.locate(resource).unwrap_or(Span::NONE),
         });
     }
-    let (ty, value) = (Key::new(OUTPUT), Key::new(OUTPUT_VALUE));
     for (output, span) in catalog.outputs.iter().zip(inspection.output_spans()) {
-        let attributes = Map::from_iter([(value, output.value.clone())]);
-        resources.push(CompiledResource {
-            id: format!("{OUTPUT}.{}", output.name),
-            ty,
-            attributes,
-            span,
-        });
+        let id = format!("{OUTPUT}.{}", output.name);
+        let attributes = Map::from_iter([(Key::new(OUTPUT_VALUE), output.value.clone())]);
+        resources.push(CompiledResource { id, ty: Key::new(OUTPUT), attributes, span });
     }
     Ok(Compiled {
         fleet,
@@ -121,32 +121,34 @@ pub(crate) fn compile_with<'f>(
     })
 }
 
-/// The evaluator quotes any value without a mark. So this takes the errors of a run with all declared secrets marked.
+/// Removes the secrets from the messages of a failure.
+///
+/// The evaluator quotes any value that has no mark. So this calls `run` again with all secrets marked, and takes the
+/// errors from there. An error that the second run lacks loses all its values.
 fn without_secrets(
     fleet: &LayeredFleet,
     mut failure: Failure,
     values: &Map,
     run: impl FnOnce(&Map) -> Option<Failure>,
 ) -> Failure {
-    let marked = values
-        .map_values(|_, it| hidden_if(fleet.is_secret_key(it.key), &content::mark(&it.value)));
+    let marked = values.map_values(|_, entry| {
+        hidden_if(fleet.is_secret_key(entry.key), &content::mark(&entry.value))
+    });
     if marked == *values {
         return failure;
     }
     let quiet = run(&marked).map_or_default(|failure| failure.diagnostics);
-    let span_of =
-        |error: &Diagnostic| error.primary.as_ref().map_or(Span::NONE, |label| label.span);
     for error in std::mem::take(&mut failure.diagnostics) {
         let same = quiet
             .iter()
-            .find(|other| other.code == error.code && span_of(other) == span_of(&error));
+            .find(|other| other.code == error.code && location(other) == location(&error));
         failure.diagnostics.push(same.cloned().unwrap_or_else(|| without_values(error)));
     }
     failure
 }
 
 /// Returns the facts of a host that a configuration reads.
-pub(super) fn facts_for(
+fn facts_for(
     fleet: &LayeredFleet,
     configuration: &Configuration,
     host: HostId,
@@ -202,37 +204,36 @@ impl Compiled<'_> {
     /// Returns the attributes with their secrets marked. One that needs a key to compute is a marked null.
     pub fn attributes(&self, resource: &CompiledResource) -> Map {
         let has_secret_inputs = !self.secret_inputs().is_empty();
-        let is_hidden = |name: Key| {
-            self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
-        };
+        let has_unmarked_secrets = self.fleet.has_unmarked_secrets(self.host);
         resource.attributes.map_values(|_, entry| {
-            let value = hidden_if(is_hidden(entry.key), &resource_value(&entry.value));
-            if !has_secret_inputs {
-                return value;
-            }
-            self.with_inputs_marked(&value, &self.steps(resource, Some(entry.key)))
+            let steps = LazyCell::new(|| self.steps(resource, Some(entry.key)));
+            let is_hidden = has_unmarked_secrets && self.reads_secret(&steps);
+            let value = hidden_if(is_hidden, &resource_value(&entry.value));
+            if has_secret_inputs { self.with_inputs_marked(&value, &steps) } else { value }
         })
     }
 
     /// Follows an attribute back to the layers and the facts. Without a name, it explains why the resource is there.
     pub fn derivation(&self, resource: &CompiledResource, attribute: Option<Key>) -> Vec<Derived> {
         let mut all: Vec<Derived> = Vec::new();
-        // The depth of the secret that the next steps are parts of.
+        // The inputs of a secret are hidden too. While the steps are such inputs, this is the depth of that secret.
         let mut secret_depth = None;
         let steps = self.steps(resource, attribute);
+        let hides_all = attribute.is_some()
+            && self.fleet.has_unmarked_secrets(self.host)
+            && self.reads_secret(&steps);
         for Step { depth, name, value, spans, input, file, .. } in steps.iter().cloned() {
             secret_depth.take_if(|secret| depth <= *secret);
             let key = input.as_ref().and_then(root_of);
-            let is_hidden = secret_depth.is_some()
-                || key.is_some_and(|key| self.fleet.is_secret_key(key))
-                || attribute.is_some_and(|name| {
-                    self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
-                });
-            // `depends_on` has no step with a value.
-            let own =
-                attribute.filter(|_| depth == 0).and_then(|name| resource.attributes.get(name));
-            let value =
-                value.as_ref().or(own).map(|found| hidden_if(is_hidden, &resource_value(found)));
+            let is_hidden = hides_all
+                || secret_depth.is_some()
+                || key.is_some_and(|key| self.fleet.is_secret_key(key));
+            // The first step of `depends_on` has no value, so take that from the resource.
+            let value = match (value, attribute) {
+                (None, Some(name)) if depth == 0 => resource.attributes.get(name).cloned(),
+                (value, _) => value,
+            };
+            let value = value.map(|value| hidden_if(is_hidden, &resource_value(&value)));
             let value = value.map(|shown| self.with_inputs_marked(&shown, &steps));
             if value.as_ref().is_some_and(Value::contains_marks) {
                 secret_depth.get_or_insert(depth);
@@ -250,16 +251,20 @@ impl Compiled<'_> {
         all
     }
 
+    /// Whether a validation could not run, because it needs an encrypted value.
     pub(crate) const fn may_fail(&self) -> bool {
         self.inspection.has_undecided_validation()
     }
 
+    /// Returns the derivation of an attribute. Without one, returns the steps that decide whether the resource exists.
     pub(crate) fn steps(&self, resource: &CompiledResource, attribute: Option<Key>) -> Vec<Step> {
-        match (resource.id.strip_prefix("output.").filter(|_| resource.is_output()), attribute) {
-            (Some(name), Some(_)) => self.inspection.of_output(Key::new(name)),
-            (Some(_), None) => Vec::new(),
-            (None, Some(name)) => self.inspection.of_attribute(&resource.id, name),
-            (None, None) => self.inspection.of_presence(&resource.id),
+        match (resource.id.strip_prefix("output."), attribute) {
+            (Some(name), Some(_)) if resource.is_output() => {
+                self.inspection.of_output(Key::new(name))
+            }
+            (Some(_), None) if resource.is_output() => Vec::new(),
+            (_, Some(name)) => self.inspection.of_attribute(&resource.id, name),
+            (_, None) => self.inspection.of_presence(&resource.id),
         }
     }
 
@@ -270,17 +275,19 @@ impl Compiled<'_> {
     }
 
     pub(crate) fn locate(&self, span: Span) -> Option<Location> {
-        Location::at(span.start, &self.fleet.sources).filter(|_| !span.is_none())
+        if span.is_none() { None } else { Location::at(span.start, &self.fleet.sources) }
     }
 
-    fn reads_secret(&self, resource: &CompiledResource, attribute: Key) -> bool {
-        let steps = self.steps(resource, Some(attribute));
-        let mut keys = steps.iter().filter_map(|step| root_of(step.input.as_ref()?));
-        keys.any(|key| self.fleet.is_secret_key(key))
+    fn reads_secret(&self, steps: &[Step]) -> bool {
+        keys_read_by(steps).any(|key| self.fleet.is_secret_key(key))
     }
 }
 
 impl CompiledResource {
+    pub(crate) fn attribute(&self, name: &str) -> Option<&Value> {
+        self.attributes.get(Key::new(name))
+    }
+
     /// Whether an attribute is computed from an encrypted value.
     pub(crate) fn is_opaque(&self, name: Key) -> bool {
         self.attributes.get(name).is_some_and(Value::contains_unknown)
@@ -295,6 +302,11 @@ impl CompiledResource {
 /// Turns the value of an attribute into data, with its secrets marked.
 fn resource_value(value: &Value) -> Value {
     content::mark(&of_hcl(value))
+}
+
+/// Lists the root keys that some steps read.
+pub(crate) fn keys_read_by(steps: &[Step]) -> impl Iterator<Item = Key> {
+    steps.iter().filter_map(|step| root_of(step.input.as_ref()?))
 }
 
 pub(crate) fn root_of(input: &strata_value::Path) -> Option<Key> {

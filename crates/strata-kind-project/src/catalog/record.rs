@@ -1,4 +1,4 @@
-//! The resources of a layered manifest as data, in the form that those of Puppet have.
+//! Writes the resources of a layered project as records, for the JSON of `strata catalog`. Puppet's have the same form.
 
 use strata_lookup::Outcome;
 use strata_site::model::reason::{Reason, optional, reason_record};

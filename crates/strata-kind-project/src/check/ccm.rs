@@ -1,4 +1,7 @@
 //! Checks a CCM manifest as `plan` and `render` do, with nothing but the files of the site.
+//!
+//! A template may read things that only a host has, such as `/etc/passwd` or a key-value store. The check then skips
+//! that part of the manifest, and adds a note.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -21,6 +24,7 @@ struct SiteWorld<'w> {
     files: &'w dyn Files,
     /// The directory of the manifest.
     directory: &'w str,
+    /// The things that were requested and are not available, in words for the notes.
     lacking: RefCell<BTreeSet<&'static str>>,
     /// Set by each such request, and cleared when the check has skipped the part that made it.
     has_guessed: Cell<bool>,
@@ -53,15 +57,14 @@ pub(super) fn check(file: &SourceFile, facts: &Map, reading: &Reading) -> Diagno
     }
     for what in world.lacking.take() {
         let message = format!("did not fully check the manifest, because it reads {what}");
-        found.push(
-            Diagnostic::info("catalog-incomplete", message).hint("run `strata plan` on a host"),
-        );
+        let hint = "run `strata plan` on a host";
+        found.push(Diagnostic::info("catalog-incomplete", message).hint(hint));
     }
     found
 }
 
 impl SiteWorld<'_> {
-    /// Returns the error for the template.
+    /// Records a request for something that only a host has. Returns the error for the template.
     fn lack(&self, what: &'static str) -> String {
         self.lacking.borrow_mut().insert(what);
         self.has_guessed.set(true);

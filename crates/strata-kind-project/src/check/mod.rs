@@ -64,11 +64,12 @@ pub(crate) fn all_facts(host: &Facts) -> Result<Map, Diagnostics> {
     })
 }
 
-/// The engines hide marked values, but not a string that is a secret by its content.
+/// Whether a message has a string that is a secret by its content. The engines hide only marked values.
 pub(crate) fn quotes_secret(found: &Diagnostic) -> bool {
     texts_of(found).any(|text| content::mark(&Value::text(text)).contains_marks())
 }
 
+/// Lists all texts of a message that may quote a value.
 pub(crate) fn texts_of(found: &Diagnostic) -> impl Iterator<Item = &str> {
     let texts =
         [&found.message].into_iter().chain(&found.path).chain(&found.notes).chain(&found.hint);

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_diagnostics::Diagnostic;
-use strata_manifest::{Failure, RemoteAsset};
+use strata_manifest::{Cause, Failure, RemoteAsset};
 use strata_sources::{Options, download_whole};
 
 use super::asset_cache::AssetCache;
@@ -21,7 +21,7 @@ pub(super) struct Assets {
     results: Mutex<HashMap<AssetId, Fetched>>,
 }
 
-type Fetched = Result<Arc<[u8]>, Vec<Diagnostic>>;
+type Fetched = Result<Arc<[u8]>, Failure>;
 
 #[derive(PartialEq, Eq, Hash)]
 struct AssetId {
@@ -34,17 +34,11 @@ impl Assets {
         Self { options, cache: cache.map(AssetCache::new), results: Mutex::default() }
     }
 
-    pub(super) fn get(&self, asset: &RemoteAsset) -> Result<Arc<[u8]>, Failure> {
+    pub(super) fn get(&self, asset: &RemoteAsset) -> Fetched {
         let mut results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
         let id = AssetId { address: asset.address().to_owned(), sha256: asset.sha256() };
-        let result = results.entry(id).or_insert_with(|| match self.read(asset) {
-            Ok(content) => Ok(content.into()),
-            Err(failure) => Err(failure.diagnostics),
-        });
-        result.clone().map_err(|diagnostics| Failure {
-            diagnostics,
-            cause: strata_manifest::Cause::Operation,
-        })
+        let result = results.entry(id).or_insert_with(|| self.read(asset).map(Arc::from));
+        result.clone().map_err(|failure| Failure { cause: Cause::Operation, ..failure })
     }
 
     fn read(&self, asset: &RemoteAsset) -> Result<Vec<u8>, Failure> {

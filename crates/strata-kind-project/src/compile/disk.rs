@@ -1,4 +1,4 @@
-//! The files of a project, as compiling reads them.
+//! [`OnDisk`]: the files of a project, as `compile`, `deploy` and the other commands that decrypt read them.
 //!
 //! The system opens each name of a path without following links. So no file from outside the project
 //! gets into a bundle, even if someone swaps a directory for a link meanwhile.
@@ -12,12 +12,12 @@ use std::sync::atomic::AtomicBool;
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_files::{Contents, Entries, FileError, Files};
+use strata_manifest::Failure;
 use strata_manifest::limits::MAX_READ;
-use strata_manifest::{Cause, Failure};
+use strata_repository::input;
 use strata_sources::{ConfigurationFiles, ManifestFiles};
 
-use crate::outside::Outside;
-use crate::{OutsideFiles, ProjectFiles};
+use crate::{Outside, ProjectFiles};
 
 pub(crate) struct OnDisk<'s> {
     pub sources: &'s Arc<SourceMap>,
@@ -46,12 +46,11 @@ impl ProjectFiles for OnDisk<'_> {
     }
 
     fn text(&self, path: &Path) -> Result<Arc<str>, Failure> {
-        let name = path.slashed();
-        let bytes = bytes(path, MAX_READ).map_err(|error| error.diagnostic(&name, MAX_READ))?;
-        strata_codec::decode(&name, bytes).map_err(Failure::of_configuration)
+        strata_codec::decode(&path.slashed(), read_regular_file(path)?)
+            .map_err(Failure::of_configuration)
     }
 
-    fn outside(&self) -> Option<&dyn OutsideFiles> {
+    fn outside(&self) -> Option<&Outside> {
         Some(self.outside)
     }
 }
@@ -93,63 +92,37 @@ pub(crate) fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
         }
         _ => "check the path and its permissions".to_owned(),
     };
-    let error = Diagnostic::error(code, message).hint(hint);
-    Failure { diagnostics: vec![error], cause: Cause::Operation }
+    Failure::of_operation(Diagnostic::error(code, message).hint(hint))
 }
 
-enum ReadError {
-    Io(io::Error),
-    Directory,
-    /// A pipe, a device or a socket.
-    Special,
-    TooLarge,
-}
+fn read_regular_file(path: &Path) -> Result<Vec<u8>, Failure> {
+    let name = path.slashed();
+    let cannot_read =
+        |code, why: &str| Diagnostic::error(code, format!("cannot read `{name}`: {why}"));
+    let of_io = |error: io::Error| {
+        Failure::of_operation(cannot_read("io", &error.to_string()).hint(input::CHECK_PATH))
+    };
 
-impl From<io::Error> for ReadError {
-    fn from(error: io::Error) -> Self {
-        Self::Io(error)
-    }
-}
-
-impl ReadError {
-    fn diagnostic(self, name: &str, limit: u64) -> Failure {
-        let cannot = |why: &dyn std::fmt::Display| format!("cannot read `{name}`: {why}");
-        let (error, cause) = match self {
-            Self::Io(error) => {
-                let error = Diagnostic::error("io", cannot(&error));
-                (error.hint(strata_repository::input::CHECK_PATH), Cause::Operation)
-            }
-            Self::Directory => {
-                let error = Diagnostic::error("io", cannot(&"it is a directory"));
-                (error.hint("pass a file in it"), Cause::Operation)
-            }
-            Self::Special => {
-                let error = Diagnostic::error("manifest-file", cannot(&"it is not a regular file"));
-                let error = error.note("a pipe or device cannot be read twice");
-                (error.hint("write it to a file first"), Cause::Configuration)
-            }
-            Self::TooLarge => {
-                let message = format!("`{name}` is larger than {} MiB", limit >> 20);
-                let error = Diagnostic::error("limit-bytes", message)
-                    .note("this is the read limit")
-                    .hint("check that it is the right file, or split it");
-                (error, Cause::Configuration)
-            }
-        };
-        Failure { diagnostics: vec![error], cause }
-    }
-}
-
-fn bytes(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
     // Check first, because opening a pipe without a writer blocks.
-    let found = fs::metadata(path)?;
+    let found = fs::metadata(path).map_err(of_io)?;
     if found.is_dir() {
-        return Err(ReadError::Directory);
+        let error = cannot_read("io", "it is a directory").hint("pass a file in it");
+        return Err(Failure::of_operation(error));
     }
     if !found.is_file() {
-        return Err(ReadError::Special);
+        let error = cannot_read("manifest-file", "it is not a regular file")
+            .note("a pipe or device cannot be read twice")
+            .hint("write it to a file first");
+        return Err(Failure::of_configuration(error));
     }
-    let mut bytes = Vec::with_capacity(found.len().min(limit) as usize + 1);
-    strata_repository::input::open(path)?.take(limit + 1).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > limit { Err(ReadError::TooLarge) } else { Ok(bytes) }
+    let mut bytes = Vec::with_capacity(found.len().min(MAX_READ) as usize + 1);
+    input::open(path).map_err(of_io)?.take(MAX_READ + 1).read_to_end(&mut bytes).map_err(of_io)?;
+    if bytes.len() as u64 > MAX_READ {
+        let message = format!("`{name}` is larger than {} MiB", MAX_READ >> 20);
+        let error = Diagnostic::error("limit-bytes", message)
+            .note("this is the read limit")
+            .hint("check that it is the right file, or split it");
+        return Err(Failure::of_configuration(error));
+    }
+    Ok(bytes)
 }

@@ -1,4 +1,4 @@
-//! Combines the facts in a host's file with a new report.
+//! Combines the facts in a host's file with a *report*, which is the facts that `deploy` has just gathered on the host.
 //!
 //! A report adds the facts that the file lacks. It replaces only those that came from the host: the
 //! built-in ones, Facter's names in a file from Facter, and the paths in `reported_facts`. If the host
@@ -12,6 +12,7 @@
 //! reported_facts: [canary]                          reported_facts: [rack]
 //! ```
 //!
+//! A *gauge* is a fact that changes while the host stays the same.
 //! A site may use a built-in name in its own way, as in `network: dmz`. That contradicts nothing.
 
 use strata_facts::{SshKeys, built_in_facts, with_facter_names};
@@ -61,7 +62,8 @@ impl FactUpdate {
         let is_from_facter = old.get(Key::new("facterversion")).is_some();
         let mut report = Vec::new();
         for entry in with_facter_names(fresh).iter().filter(|entry| entry.key != list) {
-            // Every reader derives Facter's names, so only stale ones need saving.
+            // This is one of Facter's names, derived from the report. Every reader derives those too, so never add
+            // one. Update it in a file from Facter, and only compare it in any other file.
             if fresh.get(entry.key).is_none() {
                 let Some(written) = old.get(entry.key) else { continue };
                 if !is_from_facter {
@@ -72,17 +74,17 @@ impl FactUpdate {
             }
             report.push((entry.key, entry.value.clone()));
         }
-        update.facts = update.map(&[], old, &Map::from_iter(report));
+        update.facts = update.merge_maps(&[], old, &Map::from_iter(report));
         update.store_reported();
         update
     }
 
-    fn map(&mut self, path: &[&'static str], old: &Map, new: &Map) -> Map {
+    fn merge_maps(&mut self, path: &[&'static str], old: &Map, new: &Map) -> Map {
         let mut entries = Vec::new();
         for entry in old {
             let path = below(path, entry.key);
             let value = match new.get(entry.key) {
-                Some(value) => Some(self.value(path, &entry.value, value)),
+                Some(value) => Some(self.merge_values(path, &entry.value, value)),
                 None => self.unreported(path, &entry.value),
             };
             entries.extend(value.map(|value| (entry.key, value)));
@@ -97,15 +99,18 @@ impl FactUpdate {
         Map::from_iter(entries)
     }
 
-    fn value(&mut self, path: FactPath, old: &Value, new: &Value) -> Value {
+    /// Returns the new value of a fact that both the file and the report have.
+    fn merge_values(&mut self, path: FactPath, old: &Value, new: &Value) -> Value {
         if let (Some(old), Some(new)) = (old.as_map(), new.as_map()) {
-            return Value::map(self.map(&path, old, new));
+            return Value::map(self.merge_maps(&path, old, new));
         }
         let is_built_in = is_among(&path, &self.built_in);
+        // The site uses a built-in name in its own way.
         if is_built_in && has_other_members(old, new) || self.is_family(&path) {
             return old.clone();
         }
-        if !is_built_in && !self.was_reported(&path, old) {
+        let is_written_by_hand = !is_built_in && !self.was_reported(&path, old);
+        if is_written_by_hand {
             if !is_same(&path, old, new) && !is_same_scalar(old, new) {
                 self.contradicted.push(path);
             }
@@ -126,7 +131,7 @@ impl FactUpdate {
             return None;
         }
         match old.as_map() {
-            Some(members) => Some(Value::map(self.map(&path, members, &Map::default()))),
+            Some(members) => Some(Value::map(self.merge_maps(&path, members, &Map::default()))),
             None => Some(old.clone()),
         }
     }
@@ -149,7 +154,7 @@ impl FactUpdate {
         self.built_in.iter().any(is_member)
     }
 
-    /// Lists the members of a map one by one, so that the user can write others beside them.
+    /// Adds a fact to [`REPORTED`], unless it is built in. A map is listed member by member, so that the user can add others.
     fn list_as_reported(&mut self, path: &[&'static str], new: &Value) {
         if is_among(path, &self.built_in) {
             return;
@@ -164,6 +169,7 @@ impl FactUpdate {
         }
     }
 
+    /// Writes the list [`REPORTED`] into the facts, if it has changed.
     fn store_reported(&mut self) {
         self.reported_before.sort();
         self.reported_now.sort();
@@ -174,10 +180,8 @@ impl FactUpdate {
         let names: Vec<_> = self.reported_now.iter().map(|name| Value::string(&**name)).collect();
         let list = (!names.is_empty()).then(|| Value::list(names));
         self.edits.insert(0, (vec![REPORTED], list.clone()));
-        let mut entries = Vec::new();
-        for entry in self.facts.iter().filter(|entry| entry.key != key) {
-            entries.push((entry.key, entry.value.clone()));
-        }
+        let others = self.facts.iter().filter(|entry| entry.key != key);
+        let mut entries: Vec<_> = others.map(|entry| (entry.key, entry.value.clone())).collect();
         entries.extend(list.map(|list| (key, list)));
         self.facts = Map::from_iter(entries);
     }
@@ -219,18 +223,15 @@ fn scalar_text(value: &Value) -> Option<String> {
     truth.or_else(|| value.number_text())
 }
 
-/// Whether a list has a map whose keys no reported one has, as an interface that is described by hand.
+/// Whether the maps in the old list have a key that those in the report lack, as interfaces described by hand do.
 fn has_other_members(old: &Value, new: &Value) -> bool {
-    let maps = |list: &Value| -> Vec<Map> {
-        list.as_seq()
-            .into_iter()
-            .flatten()
-            .filter_map(|element| element.as_map().cloned())
-            .collect()
-    };
-    let reported = maps(new);
+    let reported: Vec<_> = maps_in(new).collect();
     let is_reported = |key| reported.iter().any(|map| map.get(key).is_some());
-    !reported.is_empty() && maps(old).iter().flatten().any(|entry| !is_reported(entry.key))
+    !reported.is_empty() && maps_in(old).flatten().any(|entry| !is_reported(entry.key))
+}
+
+fn maps_in(list: &Value) -> impl Iterator<Item = &Map> {
+    list.as_seq().into_iter().flatten().filter_map(Value::as_map)
 }
 
 /// Compares two values, except for their gauges. The elements of a list have the list's path.

@@ -1,4 +1,4 @@
-//! Finds the root module, the layers and the facts that a command which compiles is about.
+//! Finds the root module and the layers for a command that compiles, from its arguments and the site file.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,6 +13,7 @@ use super::{ProjectIdentity, manifest_of};
 use crate::settings::ProjectSettings;
 use crate::{Project, find};
 
+/// The code of the messages about layers that a command does not use.
 pub(super) const LEFT_OUT: &str = "site-layers";
 
 /// The result of [`find_project`].
@@ -65,7 +66,7 @@ pub fn with_layers_of(mut settings: Settings, project: &FoundProject) -> Setting
     settings.with(Arc::new(own))
 }
 
-/// The directory of a site stands for its root module, unless it has code of its own.
+/// Returns the directory that the user names. If that is the site's and has no HCL, returns the site's root module instead.
 fn root_module_for(settings: &Settings, directory: Option<&Path>) -> PathBuf {
     let named = directory.unwrap_or(Path::new("."));
     let means_site = directory.is_none() || settings.is_in(named);

@@ -1,4 +1,6 @@
-//! Sorts the hosts of a deployment into the groups of the site file. Only saved facts count.
+//! Sorts the hosts of a deployment into the `[[group]]`s of the site file, which `deploy` finishes one after the other.
+//!
+//! A host is in the first group whose `where` fits its saved facts.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -14,7 +16,7 @@ use crate::settings::ProjectSettings;
 use crate::settings::groups::{GroupSettings, StepSettings};
 
 impl HostFinder {
-    /// Returns the groups in their order, each with the hosts in `from` and those of `selected` that fit no earlier one.
+    /// Returns the groups in their order. They also have the unselected hosts in `from`, because a step may run on those.
     pub fn groups(
         &self,
         site: &Settings,
@@ -34,9 +36,8 @@ impl HostFinder {
         let mut left = all.clone();
         let mut members = Vec::new();
         for group in listed {
-            let hosts = self
-                .matching(group, &left, &all, sources)
-                .map_err(|errors| in_group(errors, group))?;
+            let hosts = self.matching(group, &left, &all, sources);
+            let hosts = hosts.map_err(|errors| in_group(errors, group))?;
             left.retain(|host| !hosts.contains(&host.name));
             members.push(hosts);
         }
@@ -55,7 +56,7 @@ impl HostFinder {
         Ok(groups)
     }
 
-    /// Returns those of `left` that fit a group. `all` has the hosts of earlier groups too.
+    /// Returns the names of the hosts in `left` that fit a group. `all` has the hosts of earlier groups too.
     fn matching(
         &self,
         group: &GroupSettings,
@@ -73,39 +74,39 @@ impl HostFinder {
     }
 }
 
-/// `members` has the hosts of each of `all`.
+/// Completes a group with its batch and its steps. `members` has the hosts of each group in `all`.
 fn with_steps(
     group: &GroupSettings,
     hosts: &BTreeSet<String>,
     all: &[GroupSettings],
     members: &[BTreeSet<String>],
 ) -> Result<HostGroup, Diagnostics> {
-    let step = |settings: &StepSettings| -> Result<_, Diagnostics> {
-        let mut step = GroupStep::default();
-        step.command.clone_from(&settings.command);
-        step.is_once = settings.is_once;
-        let Some(name) = &settings.group else { return Ok(step) };
-        let runners = all.iter().zip(members).find(|(it, _)| it.name == *name);
-        step.hosts.extend(runners.into_iter().flat_map(|(_, hosts)| hosts.iter().cloned()));
-        if step.hosts.is_empty() {
-            let message = format!("the group `{name}` has no host to run a step on");
-            let error = Diagnostic::error("site-setting", message);
-            return Err(error.hint("check its `where`, and save the facts of its hosts").into());
+    let step = |settings: &StepSettings| {
+        let mut runners = Vec::new();
+        if let Some(name) = &settings.group {
+            let position = all.iter().position(|group| group.name == *name);
+            runners = position.map_or_default(|at| members[at].iter().cloned().collect());
+            if runners.is_empty() {
+                let message = format!("the group `{name}` has no host to run a step on");
+                let hint = "check its `where`, and save the facts of its hosts";
+                return Err(Diagnostics::from(
+                    Diagnostic::error("site-setting", message).hint(hint),
+                ));
+            }
         }
-        Ok(step)
+        Ok(GroupStep {
+            command: settings.command.clone(),
+            hosts: runners,
+            is_once: settings.is_once,
+        })
     };
-    let mut whole = HostGroup::default();
-    whole.hosts.clone_from(hosts);
-    let batch = group.batch.as_deref().map(str::parse).transpose();
-    whole.batch = batch.map_err(|hint: &str| {
-        Diagnostic::error("site-setting", "`batch` is not valid").hint(hint)
-    })?;
-    for (own, settings) in [(&mut whole.before, &group.before), (&mut whole.after, &group.after)] {
-        for settings in settings {
-            own.push(step(settings)?);
-        }
-    }
-    Ok(whole)
+    let invalid = |hint: &str| Diagnostic::error("site-setting", "`batch` is not valid").hint(hint);
+    Ok(HostGroup {
+        hosts: hosts.clone(),
+        batch: group.batch.as_deref().map(str::parse).transpose().map_err(invalid)?,
+        before: group.before.iter().map(step).collect::<Result<_, _>>()?,
+        after: group.after.iter().map(step).collect::<Result<_, _>>()?,
+    })
 }
 
 fn in_group(errors: Diagnostics, group: &GroupSettings) -> Failure {

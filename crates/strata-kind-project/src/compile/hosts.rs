@@ -1,4 +1,6 @@
-//! Selects the hosts to compile, and reads the facts of each in its turn.
+//! Selects the hosts that `validate`, `compile`, `deploy` and `publish` work on, and reads their facts.
+//!
+//! The facts are a file for one host, an inventory file with many, or a directory with a file for each.
 
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
@@ -59,6 +61,7 @@ impl HostFinder {
             let hosts = self.selected(&self.select, vec![host], sources)?;
             return Select::the_one(hosts, option).map_err(failure);
         }
+        // Without a glob or a condition, the reader finds the host by itself.
         let only = || {
             let host = reader(sources).one(facts, self.select.name(), &mut Diagnostics::new());
             Ok(self.host(host.map_err(failure)?, facts))
@@ -78,12 +81,12 @@ impl HostFinder {
         ProjectHost { overrides: self.typed_overrides(), ..self.host(empty, "--fact".as_ref()) }
     }
 
-    /// Returns the overrides with the types that the site's hosts have.
+    /// Returns the facts of `--fact`, converted to the types that the same facts have on the site's hosts.
     pub(super) fn typed_overrides(&self) -> Map {
         if self.overrides.is_empty() {
             return Map::default();
         }
-        // The host in question is not among them, so their errors do not matter.
+        // These hosts are only examples, so their errors do not matter.
         let sources = &SourceMap::default();
         let saved = self.site_facts.as_ref().and_then(|from| self.listed(from, sources).ok());
         let mut usual = Vec::new();
@@ -100,6 +103,7 @@ impl HostFinder {
         self.selected(&self.select, self.listed(from, sources)?, sources)
     }
 
+    /// Returns all hosts of a directory or a file, selected or not.
     pub(super) fn listed(
         &self,
         from: &Path,
@@ -150,36 +154,30 @@ impl HostFinder {
         host: &ProjectHost,
         sources: &SourceMap,
     ) -> Option<strata_lookup::Facts> {
-        let (_, facts) = host.read(reader(sources).without_locations()).ok()?;
+        let facts = host.read(reader(sources).without_locations()).ok()?;
         Some(self.environment_fact.applied_to(hiera_facts(facts)))
     }
 
-    /// Returns the host whose file in the site's directory of facts this is.
+    /// If a path is a file in the site's directory of facts, returns the host that it is named after.
     fn host_of_site(&self, path: &Path) -> Option<ProjectHost> {
         let file = hosts::file_at(self.site_facts.as_deref()?, path)?;
         hosts::is_one_host(path).then(|| self.host_in(file))
     }
 
     fn host_in(&self, file: HostFile) -> ProjectHost {
-        ProjectHost {
-            name: file.name.clone(),
-            facts: HostFacts::In(file),
-            overrides: self.overrides.clone(),
-        }
+        let overrides = self.overrides.clone();
+        ProjectHost { name: file.name.clone(), facts: HostFacts::In(file), overrides }
     }
 
     fn host(&self, host: strata_facts::Host, from: &Path) -> ProjectHost {
         let name = host.name.clone().unwrap_or_default();
-        ProjectHost {
-            name,
-            facts: HostFacts::Read { source: input::name(from), host },
-            overrides: self.overrides.clone(),
-        }
+        let facts = HostFacts::Read { source: input::name(from), host };
+        ProjectHost { name, facts, overrides: self.overrides.clone() }
     }
 }
 
 impl ProjectHost {
-    /// The name for the host's bundle. The name of a facts file outside the site says nothing about the host.
+    /// Returns the name for the host's bundle: its own name if it has one, or else a fact such as `fqdn`.
     pub fn recorded_name<'a>(&'a self, facts: &'a Value) -> Option<&'a str> {
         recorded_name(&self.name, facts)
     }
@@ -187,11 +185,6 @@ impl ProjectHost {
     /// Returns the facts with their locations. Messages never quote their lines.
     pub fn facts(&self, sources: &SourceMap) -> Result<Value, Failure> {
         self.facts_by(reader(sources))
-    }
-
-    /// Returns the facts without keeping their source text.
-    pub(crate) fn facts_without_locations(&self, sources: &SourceMap) -> Result<Value, Failure> {
-        self.facts_by(reader(sources).without_locations())
     }
 
     /// The file of its facts, as messages name it.
@@ -203,24 +196,21 @@ impl ProjectHost {
     }
 
     pub(super) fn facts_by(&self, reader: Reader<'_>) -> Result<Value, Failure> {
-        let (source, host) = self.read(reader).map_err(failure)?;
-        check_facts(&source, &host.facts)
+        check_facts(&self.file(), &self.read(reader).map_err(failure)?.facts)
     }
 
-    /// Returns the name of the facts file, and the host with `--fact` applied.
-    pub(super) fn read(
-        &self,
-        reader: Reader<'_>,
-    ) -> Result<(String, strata_facts::Host), Diagnostics> {
-        let (source, host) = self.as_written(reader)?;
+    /// Reads the host, and adds Facter's names and `--fact`.
+    fn read(&self, reader: Reader<'_>) -> Result<strata_facts::Host, Diagnostics> {
+        let (_, host) = self.as_written(reader)?;
         let mut facts = with_facter_names(&host.facts);
         if !self.overrides.is_empty() {
             let typed = shaped_like(&self.overrides, &[facts.clone().into()]);
             facts = merged(&facts, &typed)?;
         }
-        Ok((source, strata_facts::Host { facts, ..host }))
+        Ok(strata_facts::Host { facts, ..host })
     }
 
+    /// Returns the name of the facts file, and the host exactly as that file has it.
     pub(super) fn as_written(
         &self,
         reader: Reader<'_>,
@@ -261,6 +251,7 @@ fn nameless(source: &str) -> Diagnostic {
         .hint("give each host its `certname`, or pass a directory with one `HOST.json` each")
 }
 
+/// Blames an operation if all errors are from I/O, and otherwise the configuration.
 pub(super) fn failure(diagnostics: Diagnostics) -> Failure {
     if diagnostics.iter().all(|error| error.code == "io") {
         Failure::of_operation(diagnostics)

@@ -1,8 +1,11 @@
 //! Names a project for the records on its hosts.
 //!
-//! The name must be the same in each checkout, and differ between two projects of one host. Only the site file can
+//! A host remembers the resources of each project. A *leftover* is one that the project no longer has, and to *prune*
+//! is to undo the leftovers.
+//!
+//! So the name must be the same in each checkout, and differ between two projects of one host. Only the site file can
 //! promise that. Without a `project` there, Strata guesses one from the repository and the path in it, such as
-//! `acme/infra/web`. Hosts name their leftovers under such a guess, but prune none.
+//! `acme/infra/web`. Under such a guess, hosts list their leftovers, but prune none.
 
 use std::path::{Path, PathBuf};
 
@@ -104,7 +107,7 @@ pub(crate) fn unique_name(directory: &Path) -> String {
         .to_owned()
 }
 
-/// Names the setting whose change gives the hosts other leftovers. The site files are in `home`.
+/// Returns `prune` or `project` if that setting differs between two site files in `home`. Either changes what hosts prune.
 pub(crate) fn changed_identity(
     settings: OldAndNew<Option<&Settings>>,
     home: &Path,
@@ -129,22 +132,19 @@ fn default_name(home: &Path) -> String {
     if inside.is_empty() { name } else { format!("{name}/{inside}") }
 }
 
-/// CI clones into directories of its own choice, so the remote knows better than the directory.
+/// Returns a name such as `acme/infra` from the URL of the remote `origin`. CI gives the directory a name of its own choice.
 fn name_of_origin(top: &Path) -> Option<String> {
     // Root may apply a checkout of another user. Reading one setting runs nothing from there.
-    let url = git::run(
-        top,
-        &["-c", "safe.directory=*", "config", "--local", "--get", "remote.origin.url"],
-    )
-    .ok()?;
+    let arguments = ["-c", "safe.directory=*", "config", "--local", "--get", "remote.origin.url"];
+    let url = git::run(top, &arguments).ok()?;
     let url = String::from_utf8_lossy(&url);
     let url = url.trim().trim_end_matches('/').trim_end_matches(".git");
     let mut names = url.rsplit(['/', ':', '\\']).filter(|name| !matches!(*name, "" | "."));
     let name = names.next()?;
     // On a server, two teams may each have a `config`.
     let is_remote = url.contains('@') || url.contains("://") && !url.starts_with("file:");
-    Some(match names.next().filter(|_| is_remote) {
-        Some(owner) => format!("{}/{name}", owner.rsplit('@').next().unwrap_or(owner)),
-        None => name.to_owned(),
+    Some(match names.next() {
+        Some(owner) if is_remote => format!("{}/{name}", owner.rsplit('@').next().unwrap_or(owner)),
+        _ => name.to_owned(),
     })
 }

@@ -1,4 +1,4 @@
-//! Reads the saved facts of all hosts, for a configuration that lists them.
+//! Reads the saved facts of all hosts, for a configuration that calls the function `hosts`.
 
 use std::path::Path;
 
@@ -26,7 +26,7 @@ impl HostFinder {
         for (host, facts) in hosts.iter().zip(all_facts) {
             let facts = match facts {
                 Some(facts) => facts,
-                // This time, the error has a location.
+                // Read the broken file again with locations, for the error.
                 None => host.facts_by(reader).map_err(needed_by_lists)?,
             };
             saved.push(SavedHost::new(host.name.clone(), host.file().into_owned(), facts));
@@ -44,10 +44,9 @@ impl ProjectHost {
 }
 
 fn needed_by_lists(mut failure: Failure) -> Failure {
+    let note = "the configuration calls `hosts`, which reads the facts of all";
     for error in &mut failure.diagnostics {
-        error
-            .notes
-            .push("the configuration calls `hosts`, which reads the facts of all".to_owned());
+        error.notes.push(note.to_owned());
     }
     failure
 }

@@ -59,10 +59,8 @@ pub fn unused_layers(
     own.sort();
     own.dedup();
 
-    let mut all = Vec::new();
-    for manifest in own {
-        all.push(UnusedLayers { manifest, is_own: true });
-    }
+    let mut all: Vec<_> =
+        own.into_iter().map(|manifest| UnusedLayers { manifest, is_own: true }).collect();
     if let (None, Some(Project::Manifest { manifest, .. })) =
         (&project.manifest, Project::named_in(settings))
     {

@@ -66,13 +66,13 @@ pub struct CompileOptions {
     pub servers: strata_sources::Options,
     /// The directory that keeps fetched assets.
     pub asset_cache: Option<PathBuf>,
-    /// It has the modules from git.
+    /// The cache that has the modules from git.
     pub module_cache: Option<strata_fetch::Cache>,
     /// The facts that the user has named. If they have more than one host, the function `hosts` lists those.
     pub given_facts: Option<PathBuf>,
     /// Otherwise it lists these; see [`find_facts`](crate::find_facts).
     pub site_facts: Option<PathBuf>,
-    /// The judge of the site. A file with one of its guesses needs a mode.
+    /// The site's rule for secrets. A `file` whose content it takes for a secret needs a `mode`.
     pub secrets: Option<strata_site::secrets::Secrets>,
 }
 
@@ -131,10 +131,10 @@ impl<'s> ProjectCompiler<'s> {
         })
     }
 
-    /// Like `ProjectHost::facts_without_locations`, but it reads no file twice.
+    /// Returns the facts of a host without their locations. It takes them from the inventory if it can.
     pub fn facts(&self, host: &ProjectHost, sources: &SourceMap) -> Result<Value, Failure> {
         let known = self.configuration.inventory().and_then(|all| host.facts_in(all));
-        known.map_or_else(|| host.facts_without_locations(sources), Ok)
+        known.map_or_else(|| host.facts_by(hosts::reader(sources).without_locations()), Ok)
     }
 
     /// Whether the configuration lists hosts, and this one is not among them.

@@ -1,4 +1,4 @@
-//! Hosts that the site's facts need not know: those of a deployment, and those of a release.
+//! Selects the hosts of `deploy` and `publish`. Unlike other commands, these can name a host that has no saved facts.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,13 +7,13 @@ use std::path::Path;
 use strata_apply::is_same_host;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
 use strata_manifest::Failure;
+use strata_repository::hosts::is_one_host;
 use strata_rollout::deploy::MachineIdentity;
 use strata_site::{Selection, parallel};
 use strata_value::{Key, Map};
 
 use super::fact_update::{FactUpdate, Gauges};
 use super::hosts::{HostFacts, HostFinder, ProjectHost, failure, is_file_name, reader};
-use strata_repository::hosts::is_one_host;
 
 /// The result of [`HostFinder::among`].
 pub struct SelectedNames {
@@ -32,7 +32,7 @@ impl HostFinder {
     ) -> Result<Vec<ProjectHost>, Failure> {
         let mut select = self.select.clone();
         let known = self.known(from, sources)?;
-        // `web1` stands for `web1.example.com`, and must not lose that host its facts.
+        // `web1` is not new if `web1.example.com` is known. Otherwise that host would be deployed without its facts.
         let is_new = |name: &String| {
             !Selection::is_glob(name) && !known.iter().any(|host| is_same_host(&host.name, name))
         };
@@ -82,6 +82,7 @@ impl HostFinder {
         Ok(identities.into_iter().collect())
     }
 
+    /// Returns the hosts that have saved facts in `from`.
     pub(super) fn known(
         &self,
         from: Option<&Path>,
@@ -117,10 +118,8 @@ impl HostFinder {
             self.facts_for_condition(&hosts[found], sources)
         };
         let positions = self.select.compile(sources)?.of_names(names, None, facts)?;
-        let undecided = positions
-            .iter()
-            .copied()
-            .find(|at| self.select.condition.is_some() && facts(*at).is_none());
+        let is_undecided = |at: &usize| self.select.condition.is_some() && facts(*at).is_none();
+        let undecided = positions.iter().copied().find(is_undecided);
         Ok(SelectedNames { positions, undecided })
     }
 }
@@ -143,11 +142,8 @@ impl ProjectHost {
             return Err(Failure::of_configuration(errors));
         }
         host.facts = update.facts;
-        Ok(Self {
-            name: self.name.clone(),
-            facts: HostFacts::Read { source, host },
-            overrides: self.overrides.clone(),
-        })
+        let facts = HostFacts::Read { source, host };
+        Ok(Self { name: self.name.clone(), facts, overrides: self.overrides.clone() })
     }
 
     /// Whether `--fact` replaces this fact, and so wins over both the file and the host.

@@ -23,9 +23,9 @@ use strata_value::{Key, Value};
 use super::prune::{DeclaredThings, drops_property, renames_thing};
 use super::resources::only_cause;
 use super::{purge, subscriptions};
-use crate::catalog::{Compiled, CompiledResource, root_of};
+use crate::catalog::{Compiled, CompiledResource, keys_read_by, root_of};
 
-/// The attributes are data already.
+/// Tells the shared code for edits that these attributes are plain data, whose secrets already have marks.
 const FORMS: Forms = Forms { has_secret: Value::contains_marks, plain: Value::clone };
 
 /// How the two catalogs of a host differ.
@@ -66,6 +66,7 @@ pub(super) fn compare<'c>(
             pair.add_new_resource(new);
             continue;
         };
+        // The fate of an edit says whether a host deletes or undoes something that the resource no longer has.
         let first_change = pair.found.changes.len();
         pair.compare_attributes(OldAndNew { old, new });
         for Change { edit, .. } in &mut pair.found.changes[first_change..] {
@@ -110,7 +111,7 @@ impl CatalogPair<'_> {
     fn add_new_resource(&mut self, resource: &CompiledResource) {
         let compiled = &self.compiled.new;
         let causes = self.causes(|| keys_read_by(&compiled.steps(resource, None)).collect());
-        // The keys in its attributes take effect with it.
+        // The keys that its attributes read are effective too. A single changed key is effective anyway.
         if self.changed_keys.len() > 1 {
             for entry in &resource.attributes {
                 let steps = compiled.steps(resource, Some(entry.key));
@@ -166,7 +167,7 @@ impl CatalogPair<'_> {
             self.add_edits(edits, &causes, side, span_of_attribute(resources[side], name));
         }
         for change in &mut self.found.changes[first_change..] {
-            if change.edit.is_moot(new.attributes.get(Key::new("ensure"))) {
+            if change.edit.is_moot(new.attribute("ensure")) {
                 change.effect = Effect::Inert;
             }
         }
@@ -251,11 +252,6 @@ fn span_of_attribute(resource: &CompiledResource, name: Key) -> Span {
     let Some(entry) = resource.attributes.entry(name) else { return resource.span };
     let own_span = span(entry.key_origin);
     if own_span.is_none() { resource.span } else { own_span }
-}
-
-/// Lists the root keys that some steps read.
-fn keys_read_by(steps: &[Step]) -> impl Iterator<Item = Key> {
-    steps.iter().filter_map(|step| root_of(step.input.as_ref()?))
 }
 
 /// Lists the root keys whose part in a derivation is not the same on both sides, new side first.

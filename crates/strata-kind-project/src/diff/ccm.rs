@@ -1,4 +1,6 @@
 //! Finds the hosts that start or stop refusing a CCM manifest.
+//!
+//! A diff does not compare the resources of such a manifest. It only [checks](crate::check) them on both sides.
 
 use strata_diagnostics::Diagnostics;
 use strata_files::OldAndNew;
@@ -12,7 +14,7 @@ use crate::check::{of_ccm_manifest, require_no_errors};
 pub(crate) fn add_refusals(comparison: &LayerComparison<'_>, tally: &mut Tally) {
     let hosts: Vec<_> = (0..comparison.names.len() as HostId).collect();
     let edits = parallel::map_deep(&hosts, |&host| {
-        // The edits of whole hosts have those whose values fail.
+        // If the values of a host fail, the comparison of the keys already reports that.
         if !comparison.resolves(host) {
             return None;
         }

@@ -109,8 +109,10 @@ pub(super) fn account(
 ///
 /// Two CCM documents never count as the same, because their comments can have rules.
 fn is_same_manifest(fleets: OldAndNew<&LayeredFleet>) -> bool {
-    let manifests =
-        fleets.map(|it| it.table.main_file.as_ref().filter(|_| it.table.rules.has_catalogs));
+    if !fleets.iter().all(|fleet| fleet.table.rules.has_catalogs) {
+        return false;
+    }
+    let manifests = fleets.map(|fleet| fleet.table.main_file.as_ref());
     let OldAndNew { old: Some(old), new: Some(new) } = manifests else { return false };
     old.name() == new.name() && uncommented_lines(old.text()).eq(uncommented_lines(new.text()))
 }

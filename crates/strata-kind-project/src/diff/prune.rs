@@ -1,4 +1,7 @@
-//! Tells whether a prune undoes what a change takes out of a project.
+//! Tells a diff whether a prune undoes what a change takes out of a project.
+//!
+//! A *thing* is what a resource manages on a host, such as the package `nginx`. If no resource has a thing any more, a
+//! prune restores its original. Renaming a resource keeps its thing, so that prunes nothing.
 
 use hashbrown::HashSet;
 use strata_apply::{NamedThing, things_of};
@@ -8,7 +11,7 @@ use strata_value::Key;
 
 use crate::catalog::CompiledResource;
 
-/// The things that a catalog has on a host, or takes off it, whichever labels they have.
+/// The things that the new catalog manages, whether it wants them present or absent.
 pub(super) struct DeclaredThings(HashSet<String>);
 
 impl DeclaredThings {
@@ -16,7 +19,7 @@ impl DeclaredThings {
         Self(resources.iter().flat_map(things).map(|thing| thing.key).collect())
     }
 
-    /// `old` is a resource of the other catalog.
+    /// Returns `Pruned` if a resource of the old catalog puts a thing on the host that the new catalog does not manage.
     pub(super) fn fate(&self, old: &CompiledResource) -> Option<ResourceFate> {
         let has_left = |thing: &NamedThing| thing.is_present && !self.0.contains(&thing.key);
         things(old).iter().any(has_left).then_some(ResourceFate::Pruned)
@@ -28,7 +31,7 @@ pub(super) fn renames_thing(edit: &Edit, old: &CompiledResource) -> bool {
     is_attribute(edit, old, &["path", "name"])
 }
 
-/// Whether an edit takes out a property that a host may have an original for.
+/// Whether an edit removes a property, such as the `mode` of a file, whose original value a prune may restore.
 pub(super) fn drops_property(edit: &Edit, old: &CompiledResource) -> bool {
     let names: &[&str] = match (old.ty.as_str().unwrap_or_default(), edit.kind) {
         ("user", Kind::MemberRemoved) => &["groups"],

@@ -1,4 +1,4 @@
-//! Tells whether a `directory` with `purge` deletes a file that leaves a project.
+//! Tells a diff whether a host deletes a file that leaves a project, because a `directory` with `purge` has it.
 
 use strata_site::diff::attributes::attribute_path;
 use strata_site::diff::purge::{ManagedPaths, Purge};
@@ -8,10 +8,11 @@ use strata_value::{Key, Value};
 
 use crate::catalog::CompiledResource;
 
+/// Collects the paths of a catalog, and which of them purge.
 pub(super) fn managed_paths(resources: &[CompiledResource]) -> ManagedPaths<'_> {
     let mut paths = ManagedPaths::default();
     for resource in resources {
-        let is_set = |name: &str| attribute(resource, name).and_then(Value::as_bool) == Some(true);
+        let is_set = |name: &str| resource.attribute(name).and_then(Value::as_bool) == Some(true);
         if let Some(path) = path_of(resource) {
             let purge = is_set("purge")
                 .then(|| Purge { id: resource.id.clone(), is_recursive: is_set("recurse") });
@@ -21,32 +22,29 @@ pub(super) fn managed_paths(resources: &[CompiledResource]) -> ManagedPaths<'_> 
     paths
 }
 
-/// `paths` are those of the `new` resources.
+/// Says whether a purge deletes the file of an `old` resource. `paths` are those of the `new` resources.
 pub(super) fn fate(
     old: &CompiledResource,
     paths: &ManagedPaths<'_>,
     new: &[CompiledResource],
 ) -> Option<ResourceFate> {
-    if !matches!(old.ty.as_str(), Some("file" | "symlink")) || is_absent(attribute(old, "ensure")) {
+    if !matches!(old.ty.as_str(), Some("file" | "symlink")) || is_absent(old.attribute("ensure")) {
         return None;
     }
     let path = path_of(old)?;
-    paths.fate_of(path).filter(|_| !new.iter().any(|directory| has_in_source(directory, path)))
+    let fate = paths.fate_of(path)?;
+    if new.iter().any(|directory| has_in_source(directory, path)) { None } else { Some(fate) }
 }
 
 /// Whether a file has moved into the `source` of a directory.
 fn has_in_source(directory: &CompiledResource, file: &str) -> bool {
     let inside = path_of(directory).and_then(|top| strata_files::path::below(top, file));
-    let files = attribute(directory, "source").and_then(Value::as_map);
+    let files = directory.attribute("source").and_then(Value::as_map);
     inside.zip(files).is_some_and(|(inside, files)| files.get(Key::new(inside)).is_some())
 }
 
 fn path_of(resource: &CompiledResource) -> Option<&str> {
-    attribute(resource, "path")?.as_str()
-}
-
-fn attribute<'r>(resource: &'r CompiledResource, name: &str) -> Option<&'r Value> {
-    resource.attributes.get(Key::new(name))
+    resource.attribute("path")?.as_str()
 }
 
 /// Says whether an edit of a resource that stays deletes a file: the one at its old path, or one of its `source`.
@@ -60,8 +58,8 @@ pub(super) fn fate_of_edit(
         return fate(old, paths, new);
     }
     let source = attribute_path(&old.id, Key::new("source"));
-    let mut files = attribute(old, "source")?.as_map()?.iter().map(|entry| entry.key);
+    let mut files = old.attribute("source")?.as_map()?.iter().map(|entry| entry.key);
     let file = files.find(|file| edit.path == attribute_path(&source, *file))?;
     let path = strata_files::path::join(path_of(old)?, file.as_str()?);
-    paths.fate_of(&path).filter(|_| edit.kind == Kind::Removed)
+    if edit.kind == Kind::Removed { paths.fate_of(&path) } else { None }
 }

@@ -45,37 +45,25 @@ impl HostOutcome {
 
     /// Enters the outcome in the ledger, for all hosts that share it.
     fn record(&self, hosts: &[HostId], changed_keys: &[Key], ledger: &mut Ledger<'_>) {
-        let evidence = self.evidence(changed_keys);
-        for &host in hosts {
-            if let Some(evidence) = &evidence {
-                ledger.close_host_with(host, evidence.clone());
-            }
-            if let Some(gap) = self.gap() {
-                ledger.leave_host_open(host, gap);
-            }
-        }
-    }
-
-    /// Says how far the host was compared.
-    fn evidence(&self, changed_keys: &[Key]) -> Option<HostEvidence> {
-        match self {
+        let evidence = match self {
             Self::Compared { effective_keys, .. } => {
                 let idle = changed_keys.iter().filter(|key| !effective_keys.contains(key));
-                let idle_keys = Arc::new(idle.map(Key::to_string).collect());
-                Some(HostEvidence::Catalogs { idle_keys })
+                HostEvidence::Catalogs { idle_keys: Arc::new(idle.map(Key::to_string).collect()) }
             }
-            Self::Unreached => Some(HostEvidence::Unreached),
-            Self::NoValues => Some(HostEvidence::Values),
-            Self::NoCatalog(_) => None,
-        }
-    }
-
-    /// Says why the host was not compared in full.
-    const fn gap(&self) -> Option<Gap> {
-        match self {
-            Self::Compared { is_unvalidated: true, .. } => Some(Gap::ENCRYPTED),
-            Self::NoCatalog(gap) => Some(*gap),
-            Self::Compared { .. } | Self::Unreached | Self::NoValues => None,
+            Self::Unreached => HostEvidence::Unreached,
+            Self::NoValues => HostEvidence::Values,
+            Self::NoCatalog(gap) => {
+                for &host in hosts {
+                    ledger.leave_host_open(host, *gap);
+                }
+                return;
+            }
+        };
+        for &host in hosts {
+            ledger.close_host_with(host, evidence.clone());
+            if let Self::Compared { is_unvalidated: true, .. } = self {
+                ledger.leave_host_open(host, Gap::ENCRYPTED);
+            }
         }
     }
 }
@@ -225,7 +213,7 @@ fn change_of_failure(
     Some(resource_change(edit, only_cause(comparison, changed_keys), OldAndNew::default()))
 }
 
-/// Compares the errors of a host. An old error does not excuse a further one.
+/// Returns an edit if a host has a new error, or has lost all its errors. The edit shows only the errors that are new.
 pub(super) fn failure_edit(
     fleets: OldAndNew<&LayeredFleet>,
     errors: &OldAndNew<Diagnostics>,
@@ -243,11 +231,8 @@ pub(super) fn failure_edit(
     if !added.has_errors() && !is_repaired {
         return None;
     }
-    Some(Edit::of_failure(
-        WHOLE_HOST,
-        state(DiffSide::Old, &errors.old),
-        state(DiffSide::New, &added),
-    ))
+    let old = state(DiffSide::Old, &errors.old);
+    Some(Edit::of_failure(WHOLE_HOST, old, state(DiffSide::New, &added)))
 }
 
 /// Returns the changed key if nothing else has changed. It is then the cause of every change.

@@ -1,4 +1,6 @@
-//! Compares two revisions of a project, and names what that leaves out.
+//! Compares two revisions of a layered project or a CCM document, for `strata diff`.
+//!
+//! It opens the project in each revision, adds the gaps that concern the site as a whole, and calls [`diff`](super::diff).
 
 use std::path::Path;
 use std::sync::Arc;
@@ -13,8 +15,7 @@ use strata_repository::{
 };
 use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
-use strata_site::layers::LayeredFleet;
-use strata_site::layers::Reading;
+use strata_site::layers::{LayeredFleet, Reading};
 
 use crate::compile::changed_identity;
 use crate::diff::gaps;
@@ -30,11 +31,12 @@ impl ProjectSite {
         sides: &Sides,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
+        // Each side has its own hosts, unless those of the working tree stand for both.
         let own = site.hosts_of_revisions(sides)?;
         let working = Outside::of(site);
         let open = |side: DiffSide| {
             if let Some(own) = &own {
-                // The function `hosts` lists those of its own side.
+                // The function `hosts` must list the hosts of the same side.
                 let outside = Arc::new(working.in_version(&own.files[side]));
                 return self.open(site, sides, side, &outside, &own.hosts[side]);
             }
@@ -56,13 +58,13 @@ impl ProjectSite {
         self.add_unseen(&sides.changes, &mut ledger);
         let mut diff = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request.wanted_keys());
         if site.options.select.is_given() || site.hosts()?.new.is_some() {
-            // They are probably for the other hosts.
+            // The changed layers that no selected host reads are probably for the other hosts.
             diff.unread.clear();
         }
         Ok(SiteDiff::of_fleets(diff, fleets))
     }
 
-    /// Fails if a module was not fetched. That says nothing about the hosts, so it is not their failure.
+    /// Reads the project in one revision. A module that was not fetched fails the whole diff, and not each host.
     fn open(
         &self,
         opened: &OpenSite,
@@ -87,10 +89,14 @@ impl ProjectSite {
         let revision = &sides.names[side];
         let note =
             format!("in {revision}; `strata fetch modules --revision NAME` fetches for a revision");
-        Err(noted(with_notes(errors.clone(), fleet.source_map()), &note))
+        let mut noted = Diagnostics::new();
+        for error in with_notes(errors.clone(), fleet.source_map()) {
+            noted.push(error.note(&note));
+        }
+        Err(noted)
     }
 
-    /// The change may be that the site file names another manifest, or its first one.
+    /// Returns the project that the site file of a revision names. The change may be to name another manifest, or the first one.
     fn project_of_revision(&self, site: &OpenSite, settings: Option<&Settings>) -> SiteProject {
         let Some(settings) = settings else { return self.project.clone() };
         if let Some(project) = Project::named_in(settings) {
@@ -118,10 +124,4 @@ impl ProjectSite {
             }
         }
     }
-}
-
-fn noted(errors: Diagnostics, note: &str) -> Diagnostics {
-    let mut all = Diagnostics::new();
-    all.extend(errors.into_iter().map(|error| error.note(note)));
-    all
 }

@@ -50,6 +50,6 @@ fn refresh_graph(resources: &[CompiledResource], positions: &HashMap<&str, usize
 }
 
 fn can_be_refreshed(resource: &CompiledResource) -> bool {
-    let ensure = resource.attributes.get(Key::new("ensure")).and_then(Value::as_str);
+    let ensure = resource.attribute("ensure").and_then(Value::as_str);
     matches!(resource.ty.as_str(), Some("service" | "exec")) && ensure != Some("stopped")
 }

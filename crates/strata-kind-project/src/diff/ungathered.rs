@@ -1,4 +1,6 @@
-//! Shows the changes of layers that a host may read, by a fact that a run gathers and that its saved facts lack.
+//! Shows the changes in layers that a host may read, although its saved facts [do not tell](crate::ungathered).
+//!
+//! Each such edit has a doubt, such as "if `facts.host.info.os` selects `os/linux.yaml`".
 
 use std::collections::BTreeSet;
 
@@ -45,6 +47,7 @@ pub(crate) fn edits(
     tally
 }
 
+/// Compares the root keys of the layer with this name. A side that lacks the layer has no keys.
 fn edits_of_layer(
     fleets: OldAndNew<&LayeredFleet>,
     name: &str,

@@ -24,7 +24,7 @@ impl EnvironmentFact {
 
     /// The path may start with `facts.`, as it does in a condition.
     pub(crate) fn new(path: &str) -> Self {
-        Self(path.strip_prefix("facts.").unwrap_or(path).split('.').map(Key::new).collect())
+        Self(path.trim_prefix("facts.").split('.').map(Key::new).collect())
     }
 
     /// Sets the environment of a host that has the fact. Otherwise it keeps the one of its directory or inventory.
