@@ -108,6 +108,11 @@ fn remote_calls(
     Ok(named)
 }
 
+/// Names the packages of the calls that Strata has not entered.
+pub(crate) fn unread_packages(calls: &[RemoteCall]) -> impl Iterator<Item = String> {
+    calls.iter().filter(|call| call.read.is_none()).map(|call| call.source.package.to_string())
+}
+
 /// The notes of a diff about the modules of the stacks that change.
 #[derive(Default)]
 pub(super) struct ModuleNotes {
@@ -127,20 +132,14 @@ impl ModuleNotes {
             sides.new.plan.warnings.iter().any(|warning| warning.code == "module-limit");
         let mut notes = Self { is_past_limit, ..Self::default() };
         for call in new_calls {
-            if call.read.is_some() {
-                continue;
-            }
-            if old_calls.iter().any(|old| old.place == call.place && old.source != call.source) {
+            let had_other_source =
+                |old: &RemoteCall| old.place == call.place && old.source != call.source;
+            if call.read.is_none() && old_calls.iter().any(had_other_source) {
                 notes.unread.insert(call.source.package.to_string());
             }
         }
         // Without its template, a generated unit shows only its `values` and `root.hcl`.
-        if let Some(generation) =
-            sides.new.plan.unit.as_ref().and_then(|unit| unit.generation.as_ref())
-        {
-            let unread = generation.calls.iter().filter(|call| call.read.is_none());
-            notes.unread.extend(unread.map(|call| call.source.package.to_string()));
-        }
+        notes.unread.extend(unread_packages(sides.new.plan.template_calls()));
         for call in old_calls.iter().chain(new_calls) {
             if let Some((version, is_pinned)) = &call.read
                 && !is_pinned

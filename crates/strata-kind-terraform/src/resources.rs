@@ -1,4 +1,4 @@
-//! The resources of one stack, with their arguments.
+//! Lists the resources of one stack with their arguments, for the page of that stack in the explorer.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,14 +11,16 @@ use strata_site::model::{PlannedResource, PlannedResources};
 use strata_site::{Location, State};
 use strata_terraform::stacks::StackDefinition;
 
+use crate::diff::both_ok;
 use crate::diff::compare::state_of;
 use crate::diff::hiding::{self, SecretInputs};
 use crate::diff::plan::{LoadRecipe, Plan};
 use crate::diff::side::EvaluatedSide;
+use crate::fetched::unread_packages;
 use crate::stacks::StackSite;
 
 impl StackSite {
-    /// Treats each resource as new, so that it hides the same secrets as a diff.
+    /// Lists the resources of a stack. It makes a diff in which each is new, so that it hides the same secrets as a diff.
     pub(crate) fn resources_of(
         &self,
         site: &OpenSite,
@@ -28,8 +30,7 @@ impl StackSite {
         let sources = site.sources();
         let checkout = self.checkout(files, &Arc::default(), sources);
         let recipes = || OldAndNew { old: None, new: Some(LoadRecipe::of_stack(stack, &checkout)) };
-        let sides =
-            crate::diff::both_ok(EvaluatedSide::evaluate_both(recipes, None, &site.settings))?;
+        let sides = both_ok(EvaluatedSide::evaluate_both(recipes, None, &site.settings))?;
 
         let mut changes = Vec::new();
         for item in sides.new.plan.items.iter().filter(|item| item.has_objects) {
@@ -55,23 +56,18 @@ impl StackSite {
     }
 }
 
+/// Says why a plan may lack some resources.
 fn gaps_of(plan: &Plan) -> Vec<String> {
-    let generation = plan.unit.as_ref().and_then(|unit| unit.generation.as_ref());
-    let calls = plan.remote_calls.iter().chain(generation.iter().flat_map(|it| &it.calls));
-    let unread: BTreeSet<_> = calls
-        .filter(|call| call.read.is_none())
-        .map(|call| call.source.package.to_string())
-        .collect();
+    let mut unread: BTreeSet<_> = unread_packages(&plan.remote_calls).collect();
+    unread.extend(unread_packages(plan.template_calls()));
     let mut gaps = Vec::new();
     for package in unread {
         let name = one_line(&package);
         gaps.push(format!("the resources of `{name}` are unknown; run `strata fetch modules`"));
     }
     if gaps.is_empty() && plan.has_unread_code {
-        gaps.push(
-            "some resources are unknown, because Strata cannot read all code of the unit"
-                .to_owned(),
-        );
+        let gap = "some resources are unknown, because Strata cannot read all code of the unit";
+        gaps.push(gap.to_owned());
     }
     gaps
 }

@@ -1,4 +1,7 @@
-//! [`Stack`]: one root module with the options that set its variables, evaluated and compared.
+//! Evaluates or compares one [`Stack`]: a root module with the options that set its variables.
+//!
+//! `strata eval` and `strata diff --module` use it. The comparison of two stacks of a repository is here too, because
+//! its result has the same form. `diff/revisions.rs` compares all stacks of a repository.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -95,16 +98,12 @@ impl Stack {
             stack.variables.push(VariableOption::File(file.into()));
             stack.recipe(None)
         });
-        let comparer = StackComparer {
-            changed_reads: None,
-            is_wanted: &|address| request.wants(address),
-            paths: request.paths,
-            sources: &self.sources,
-            has_site: false,
-        };
+        let sources = &self.sources;
+        let comparer = StackComparer { changed_reads: None, request, sources, has_site: false };
         compare_recipes(recipes, files, &comparer, settings, &SecretInputs::default())
     }
 
+    /// Compares the wanted addresses in two revisions, and judges each changed file.
     pub(crate) fn compare_in(
         &self,
         revisions: &Sides,
@@ -116,34 +115,22 @@ impl Stack {
         let exists = files.as_ref().map(|files| has_module(&**files, &name));
         let recipes = OldAndNew::from_fn(|side| {
             // A module that is new or gone is empty on the other side. If neither side has it, loading reports that.
-            let is_only_on_other_side = !exists[side] && exists[side.other()];
-            if is_only_on_other_side {
-                None
-            } else {
-                Some(
-                    self.recipe(Some(&files[side]))
-                        .map(|recipe| recipe.in_repository(&revisions.changes.root)),
-                )
+            if !exists[side] && exists[side.other()] {
+                return None;
             }
+            let top = Some(revisions.changes.root.clone());
+            Some(self.recipe(Some(&files[side])).map(|recipe| LoadRecipe { top, ..recipe }))
         });
         let sides = both_ok(EvaluatedSide::evaluate_both(|| recipes, Some(revisions), settings))?;
 
-        let account = FileAccount::new(&sides, revisions);
-        let changed_reads = account.changed_reads();
-        let comparer = StackComparer {
-            changed_reads: Some(&changed_reads),
-            is_wanted: &|address| request.wants(address),
-            paths: request.paths,
-            sources: &self.sources,
-            has_site: false,
-        };
+        let account = FileAccount::new(&sides, revisions, None);
+        let changed_reads = Some(&account.changed_reads());
+        let sources = &self.sources;
+        let comparer = StackComparer { changed_reads, request, sources, has_site: false };
         let found = comparer.compare(&sides);
-        let has_differences = !found.changes.is_empty() || !found.fallback.is_empty();
-        let verdicts = account.verdicts(if has_differences {
-            FoundChanges::Planned
-        } else {
-            FoundChanges::None
-        });
+        let is_equal = found.changes.is_empty() && found.fallback.is_empty();
+        let verdicts =
+            account.verdicts(if is_equal { FoundChanges::None } else { FoundChanges::Planned });
         let mut ledger = Ledger::of_changes(&revisions.changes, &[&name]);
         verdicts.enter(&mut ledger);
         let names = revisions.names.clone();
@@ -215,13 +202,8 @@ impl StackSite {
             };
             LoadRecipe::of_stack(stack, &checkout)
         });
-        let comparer = StackComparer {
-            changed_reads: None,
-            is_wanted: &|address| request.wants(address),
-            paths: request.paths,
-            sources: site.sources(),
-            has_site: true,
-        };
+        let sources = site.sources();
+        let comparer = StackComparer { changed_reads: None, request, sources, has_site: true };
         let secret_inputs = SecretInputs::of(&[(&all, &checkout)]);
         compare_recipes(recipes, names, &comparer, &site.settings, &secret_inputs)
     }
@@ -252,10 +234,8 @@ impl VariableOption {
                     let error = Diagnostic::error("usage", "`-var` needs a name and a value");
                     return Err(error.hint("write `-var zone=eu`").into());
                 };
-                Ok(Input::Variable(
-                    name.to_owned(),
-                    sources.add_private(format!("-var {name}"), value.into()),
-                ))
+                let source = sources.add_private(format!("-var {name}"), value.into());
+                Ok(Input::Variable(name.to_owned(), source))
             }
         }
     }

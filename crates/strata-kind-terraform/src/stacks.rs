@@ -30,7 +30,7 @@ pub(crate) struct StackSite {
     pub cache: Option<Cache>,
     /// The modules of the working tree. Their files are among the sources of the site.
     pub parsed: Arc<ParsedModules>,
-    /// For each stack, what it can read.
+    /// For each stack, the paths that it can read. The editor fills this in on first use.
     pub reaches: Arc<OnceLock<Vec<Reach>>>,
 }
 
@@ -134,14 +134,13 @@ impl StackSite {
 
     /// Returns the stacks of a site file, with their paths from the top. Returns `None` if it lists none.
     pub(super) fn listed(&self, settings: &Settings) -> Option<Vec<StackDefinition>> {
-        let mut stacks = Vec::new();
-        for stack in StackSettings::stacks_in(settings) {
-            stacks.push(stack.clone().seen_from_top(&self.repository.scope));
-        }
-        (!stacks.is_empty()).then_some(stacks)
+        let stacks = StackSettings::stacks_in(settings);
+        let from_top =
+            |stack: &StackDefinition| stack.clone().seen_from_top(&self.repository.scope);
+        if stacks.is_empty() { None } else { Some(stacks.iter().map(from_top).collect()) }
     }
 
-    /// Returns an error for each stack of the site file that has code in none of some versions of the files.
+    /// Returns an error for each stack of the site file whose directory has no code in any of the `versions`.
     pub(super) fn stacks_without_code(&self, versions: &[&dyn Files]) -> Diagnostics {
         let mut errors = Diagnostics::new();
         for stack in self.listed(&self.settings).unwrap_or_default() {
@@ -155,6 +154,7 @@ impl StackSite {
         errors
     }
 
+    /// Whether a directory has code, or Terragrunt may generate some there. An unreadable directory may have code.
     fn may_have_code(&self, files: &dyn Files, mut directory: &str) -> bool {
         let Ok(names) = files.list(&self.repository.locate(directory), Entries::Files) else {
             return true;
@@ -192,11 +192,9 @@ impl StackSite {
         if stacks.iter().any(|stack| !stack.environment.is_empty()) {
             signs.push("the uses of `get_env`");
         }
-        let stacks_in_words = count(stacks.len(), "stack");
-        let message = format!(
-            "guessed {stacks_in_words} from {}; `strata init` saves them",
-            signs.join(", ")
-        );
+        let found = count(stacks.len(), "stack");
+        let message =
+            format!("guessed {found} from {}; `strata init` saves them", signs.join(", "));
         let note = Diagnostic::info("site-found", message);
         Ok(FoundStacks { stacks, is_guessed: true, note: Some(note) })
     }

@@ -7,7 +7,7 @@
 //! A *mention* is a path in the code, perhaps partly unknown, that a plan or a run may read. It is *vague* if it says
 //! nothing about the file. An *alias* is a path that leads to a file, directly or through links.
 //!
-//! These files count for a stack:
+//! These changed files may affect a stack:
 //!
 //! * If an argument or a provisioner names a path, as in `source_dir = "../src"`: that file, or all
 //!   below that directory.
@@ -18,8 +18,8 @@
 //! * A file that sets variables of the root module, wherever it is.
 //! * A file in the directory of one of the modules, unless it is a test.†
 //!
-//! † Hidden files and documents do not count. They also do not count if a module's own directory is only a
-//! `working_dir`, or a word in a longer string.
+//! † Except for hidden files and documents. The same exception holds if the code names the directory of one of its
+//! modules only as a `working_dir`, or as a word in a longer string.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -33,14 +33,14 @@ use strata_terraform::{
     Footprint, Mention, MentionKind, assigned_names, declaring_files, has_module, is_same_code,
 };
 
+use super::gaps;
 use super::paths::{
     CODE_SUFFIXES, TEST_SUFFIXES, aliases, has_extension, has_suffix, is_absent_submodule,
     is_incidental, is_terraform_file, is_variable_file,
 };
 use super::plan::Plan;
 use super::side::{EvaluatedSide, all_plans};
-use super::verdicts::{FileVerdict, FileVerdicts};
-use crate::diff::gaps;
+use super::verdicts::{FileVerdict, FileVerdicts, check_json_encoding};
 
 /// Judges the changed files for one stack, by the files that its two sides have used.
 pub(crate) struct FileAccount<'a> {
@@ -61,18 +61,12 @@ pub(crate) struct FileAccount<'a> {
 
 /// The absolute paths of all stacks of a repository.
 #[derive(Default)]
-pub(super) struct StackPaths {
+pub(crate) struct StackPaths {
     /// The directories of the root modules.
     pub roots: BTreeSet<PathBuf>,
     pub var_files: BTreeSet<PathBuf>,
     /// The directory of the tests of the site.
     pub tests: PathBuf,
-}
-
-impl StackPaths {
-    fn is_test_of_site(&self, path: &Path) -> bool {
-        path.starts_with(&self.tests) && has_extension(path, &["yaml", "yml"])
-    }
 }
 
 /// Says what the comparison of a stack has found.
@@ -95,7 +89,11 @@ struct ChangedFile<'a> {
 }
 
 impl<'a> FileAccount<'a> {
-    pub(crate) fn new(sides: &'a OldAndNew<EvaluatedSide>, revisions: &'a Sides) -> Self {
+    pub(crate) fn new(
+        sides: &'a OldAndNew<EvaluatedSide>,
+        revisions: &'a Sides,
+        all_stacks: Option<&'a StackPaths>,
+    ) -> Self {
         let plans: Vec<_> = all_plans(sides).collect();
         let mut root_directories = BTreeSet::new();
         let mut module_directories = BTreeSet::new();
@@ -105,11 +103,7 @@ impl<'a> FileAccount<'a> {
             root_directories.extend(plan.root_directory.iter().map(PathBuf::as_path));
             module_directories.extend(plan.directories.iter().map(PathBuf::as_path));
             mentions.extend(&plan.review.mentions);
-            for item in &plan.items {
-                if let Some(name) = item.address.strip_prefix("var.") {
-                    variables.insert(name);
-                }
-            }
+            variables.extend(plan.variables().map(|(name, _)| name));
         }
         Self {
             plans,
@@ -119,14 +113,8 @@ impl<'a> FileAccount<'a> {
             variables,
             changes: &revisions.changes,
             files: revisions.files(),
-            all_stacks: None,
+            all_stacks,
         }
-    }
-
-    /// Makes the stack one of the stacks of a repository.
-    pub(super) const fn among(mut self, all_stacks: &'a StackPaths) -> Self {
-        self.all_stacks = Some(all_stacks);
-        self
     }
 
     /// Lists the mentions through which a function may read a changed file.
@@ -169,13 +157,9 @@ impl<'a> FileAccount<'a> {
     ///
     /// Its files are unknown, so a difference may have more effects than it shows.
     fn add_absent_submodules(&self, verdicts: &mut FileVerdicts) {
-        for submodule in &self.changes.absent {
-            if self
-                .plans
-                .iter()
-                .any(|plan| has_path_at_or_below(&plan.looked_at, Path::new(submodule)))
-            {
-                verdicts.add_gap(Gap::SUBMODULE, self.name_from_top(Path::new(submodule)));
+        for submodule in self.changes.absent.iter().map(Path::new) {
+            if self.plans.iter().any(|plan| has_path_at_or_below(&plan.looked_at, submodule)) {
+                verdicts.add_gap(Gap::SUBMODULE, self.name_from_top(submodule));
             }
         }
     }
@@ -255,13 +239,14 @@ impl<'a> FileAccount<'a> {
         mentions: &[&Mention],
         gap: Gap,
     ) -> Result<Evidence, Gap> {
-        if has_suffix(file.path, &[".json"]) && self.differs_in_byte_order_mark(file) {
-            return Err(Gap::BYTE_ORDER_MARK);
+        if has_suffix(file.path, &[".json"]) {
+            check_json_encoding(self.texts(file))?;
         }
+        let directory = Path::new(file.path).parent();
+        let is_in_root = directory.is_some_and(|parent| self.root_directories.contains(parent));
         // A call that was not entered may use the same child module with other arguments.
-        let may_have_other_caller = has_module_source(mentions)
-            && has_suffix(file.path, &CODE_SUFFIXES)
-            && !self.is_in_root_module(file);
+        let may_have_other_caller =
+            has_module_source(mentions) && has_suffix(file.path, &CODE_SUFFIXES) && !is_in_root;
         if may_have_other_caller { Err(gap) } else { Ok(Evidence::Compared) }
     }
 
@@ -290,40 +275,26 @@ impl<'a> FileAccount<'a> {
         }
         let script_may_read =
             self.has_alias_in_own_module(file) && !has_suffix(file.path, &TEST_SUFFIXES);
-        if script_may_read || !mentions.is_empty() {
-            return Err(gap);
-        }
-        Ok(Evidence::NoInput)
+        if script_may_read || !mentions.is_empty() { Err(gap) } else { Ok(Evidence::NoInput) }
     }
 
     fn changed_files(&self) -> impl Iterator<Item = ChangedFile<'a>> {
-        self.changes.changed.iter().map(|path| self.changed_file(path))
-    }
-
-    fn changed_file(&self, path: &'a str) -> ChangedFile<'a> {
-        let aliases = aliases(Path::new(path), self.changes);
-        let mut is_loaded = false;
-        let mut is_looked_at = false;
-        for plan in &self.plans {
-            for alias in &aliases {
-                // A changed link or submodule is above the files that were read through it.
-                is_loaded = is_loaded || has_path_at_or_below(&plan.loaded, alias);
-                is_looked_at = is_looked_at || has_path_at_or_below(&plan.looked_at, alias);
-            }
-        }
-        ChangedFile { path, aliases, is_loaded, is_looked_at }
+        self.changes.changed.iter().map(|path| {
+            let aliases = aliases(Path::new(path), self.changes);
+            // A changed link or submodule is above the files that were read through it.
+            let is_among = |paths| aliases.iter().any(|alias| has_path_at_or_below(paths, alias));
+            let is_loaded = self.plans.iter().any(|plan| is_among(&plan.loaded));
+            let is_looked_at = self.plans.iter().any(|plan| is_among(&plan.looked_at));
+            ChangedFile { path, aliases, is_loaded, is_looked_at }
+        })
     }
 
     /// Lists the mentions that may stand for a file.
     fn mentions_of(&self, file: &ChangedFile<'_>) -> Vec<&'a Mention> {
         let paths: Vec<_> = file.aliases.iter().map(|alias| alias.slashed()).collect();
-        let mut mentions = Vec::new();
-        for &mention in &self.mentions {
-            if paths.iter().any(|path| mention.covers(path, &self.changes.root)) {
-                mentions.push(mention);
-            }
-        }
-        mentions
+        let top = &self.changes.root;
+        let covers_file = |mention: &&Mention| paths.iter().any(|path| mention.covers(path, top));
+        self.mentions.iter().copied().filter(covers_file).collect()
     }
 
     /// Lists the mentions of a file, without two kinds that would put most stacks of a repository in doubt for any change.
@@ -334,12 +305,9 @@ impl<'a> FileAccount<'a> {
         if is_terraform_file(file.path) {
             mentions.retain(|mention| mention.kind != MentionKind::Argument || mention.is_exact());
         }
-        // The unknown source of a module does not stand for the root of another stack.
-        let is_in_child_module = match self.module_around(Path::new(file.path)) {
-            Some(module) => !all_stacks.roots.contains(module),
-            None => false,
-        };
-        if !is_in_child_module {
+        // The unknown source of a module stands only for a child module, and not for the root of a stack.
+        let module = self.module_around(Path::new(file.path));
+        if module.is_none_or(|module| all_stacks.roots.contains(module)) {
             mentions.retain(|mention| mention.kind != MentionKind::Module);
         }
         mentions
@@ -351,12 +319,6 @@ impl<'a> FileAccount<'a> {
         }
         let OldAndNew { old: Some(old), new: Some(new) } = self.texts(file) else { return false };
         is_same_code(&old, &new)
-    }
-
-    fn differs_in_byte_order_mark(&self, file: &ChangedFile<'_>) -> bool {
-        let has_mark =
-            self.texts(file).map(|text| text.unwrap_or_default().starts_with('\u{feff}'));
-        has_mark.old != has_mark.new
     }
 
     /// Whether the user may pass a file with `-var-file`, which takes any name.
@@ -389,18 +351,10 @@ impl<'a> FileAccount<'a> {
         if self.plans.iter().any(|plan| has_path_at_or_below(&plan.loaded, module)) {
             return false;
         }
-        for files in &self.files {
+        self.files.iter().any(|files| {
             let declared = declaring_files(&**files, &module.slashed());
-            if names.iter().all(|name| declared.contains_key(&format!("variable.{name}"))) {
-                return true;
-            }
-        }
-        false
-    }
-
-    fn is_in_root_module(&self, file: &ChangedFile<'_>) -> bool {
-        let Some(parent) = Path::new(file.path).parent() else { return false };
-        self.root_directories.contains(parent)
+            names.iter().all(|name| declared.contains_key(&format!("variable.{name}")))
+        })
     }
 
     fn has_alias_in_own_module(&self, file: &ChangedFile<'_>) -> bool {
@@ -410,8 +364,7 @@ impl<'a> FileAccount<'a> {
     /// Whether the nearest module around a path belongs to the stack. The modules in its `.terraform` do too.
     fn is_in_own_module(&self, path: &Path) -> bool {
         let path = path.ancestors().find(|above| above.ends_with(".terraform")).unwrap_or(path);
-        let Some(module) = self.module_around(path) else { return false };
-        self.module_directories.contains(module)
+        self.module_around(path).is_some_and(|module| self.module_directories.contains(module))
     }
 
     /// Finds the nearest directory above a path that is a module or a unit in either revision.
@@ -445,7 +398,8 @@ impl<'a> FileAccount<'a> {
     }
 
     fn is_test_of_site(&self, path: &Path) -> bool {
-        self.all_stacks.is_some_and(|stacks| stacks.is_test_of_site(path))
+        self.all_stacks.is_some_and(|stacks| path.starts_with(&stacks.tests))
+            && has_extension(path, &["yaml", "yml"])
     }
 
     /// Reads a file in both revisions. A side has no text if it lacks the file, or if the file is very large.

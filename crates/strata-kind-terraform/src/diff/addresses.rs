@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_site::diff::{Change, Kind};
 use strata_terraform::Item;
-use strata_value::{Path, Step};
+use strata_value::{Path, Step, Value};
 
 pub(super) type ItemsByAddress<'i> = BTreeMap<&'i str, &'i Item>;
 
@@ -22,10 +22,7 @@ pub(super) fn without_keys(address: &str) -> String {
         plain.push_str(before);
         // A quoted key may contain a bracket.
         let end = if key.starts_with('"') { "\"]" } else { "]" };
-        rest = match key.split_once(end) {
-            Some((_, after)) => after,
-            None => "",
-        };
+        rest = key.split_once(end).map_or("", |(_, after)| after);
     }
     plain + rest
 }
@@ -41,6 +38,11 @@ pub(super) fn path_in(item: &Item, steps: &[Step]) -> String {
         return item.address.clone();
     }
     format!("{}.{}", item.address, steps.iter().copied().collect::<Path>())
+}
+
+/// Returns a part of an item's value. Returns `None` if the item fails, or if the steps lead into a secret.
+pub(super) fn value_at<'i>(item: &'i Item, steps: &[Step]) -> Option<&'i Value> {
+    steps.iter().try_fold(item.value.as_ref().ok()?, |value, step| value.step(*step))
 }
 
 /// The paths at which a diff already shows a change, without the keys of instances.

@@ -2,6 +2,9 @@
 //!
 //! These errors stop a pull request, so each check follows two rules. It reports only what the change brings, and it
 //! reports nothing that rests on an unknown value. `readers` has the check of outputs.
+//!
+//! The checks compare *boundaries*. The boundary of a stack is what it takes from others and gives to them: its
+//! variables, outputs and backend, and the paths and the outputs that it reads.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
@@ -9,17 +12,17 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::Diagnostic;
 use strata_files::path::{self, below};
 use strata_files::{DiffSide, OldAndNew};
-use strata_site::diff::Change;
-use strata_site::{State, parallel};
+use strata_site::parallel;
 use strata_terraform::boundary::{Likeness, MissingPath};
+use strata_terraform::is_ignored_and_absent;
 use strata_terraform::stacks::StackDefinition;
-use strata_terraform::{Footprint, is_ignored_and_absent};
 
 use super::boundaries::StackBoundary;
 use super::changed::Way;
+use super::new_error;
 use super::outcome::StackOutcome;
-use super::pair::DiffContext;
 use super::pairing::PairedStack;
+use super::revisions::DiffContext;
 
 /// The settings with which a script may give a stack another state, as an extended regular expression.
 const STATE_OPTIONS: &str =
@@ -27,14 +30,11 @@ const STATE_OPTIONS: &str =
 
 type BoundariesOfSide<'b> = Vec<(&'b PairedStack<'b>, Arc<StackBoundary>)>;
 
-/// All stacks of two revisions. The slices have one entry for each stack, in the same order.
+/// Checks all stacks of two revisions. Each slice of outcomes is in the order of `all`.
 pub(super) struct BetweenStacks<'b> {
     pub context: &'b DiffContext<'b>,
     pub all: &'b [PairedStack<'b>],
-    /// Whether the new code of each stack may have a `terraform_remote_state`.
-    pub reads_states: &'b [bool],
-    /// The names of the stacks that are only examples or tests.
-    pub examples: &'b BTreeSet<String>,
+    /// The cache of [`Self::all_boundaries`].
     pub loaded: OldAndNew<OnceLock<BoundariesOfSide<'b>>>,
 }
 
@@ -51,43 +51,32 @@ pub(super) fn error(message: String) -> Diagnostic {
 
 impl<'b> BetweenStacks<'b> {
     /// Checks the `affected` stacks and the readers of their outputs, and adds the errors to their outcomes.
-    pub(super) fn add_errors(
-        &self,
-        affected: &BTreeMap<&str, Way>,
-        footprints: &[Option<Footprint>],
-        outcomes: &mut [StackOutcome],
-    ) {
+    pub(super) fn add_errors(&self, affected: &BTreeMap<&str, Way>, outcomes: &mut [StackOutcome]) {
         let mut losing_outputs = BTreeSet::new();
         for paired in self.all {
             if affected.contains_key(paired.name) && self.loses_output(paired) {
                 losing_outputs.extend(paired.stacks.new.map(|stack| self.absolute(stack)));
             }
         }
-        for (position, paired) in self.all.iter().enumerate() {
-            let mut dependencies = footprints[position].iter().flat_map(|unit| &unit.outputs);
-            let may_miss_output = (self.reads_states[position] && !losing_outputs.is_empty())
+        for (paired, outcome) in self.all.iter().zip(outcomes) {
+            let mut dependencies = paired.footprint.iter().flat_map(|unit| &unit.outputs);
+            let may_miss_output = (paired.reads_states() && !losing_outputs.is_empty())
                 || dependencies.any(|(directory, _)| losing_outputs.contains(directory));
             if affected.contains_key(paired.name) || may_miss_output {
-                self.add_findings(self.findings(paired), &mut outcomes[position]);
+                self.add_findings(paired, outcome);
             }
         }
     }
 
-    fn add_findings(&self, findings: Vec<Finding>, outcome: &mut StackOutcome) {
-        let sources = &**self.context.sources;
+    /// Adds the errors of a stack at the wanted addresses, each message only once.
+    fn add_findings(&self, paired: &PairedStack<'_>, outcome: &mut StackOutcome) {
+        let DiffContext { request, sources, .. } = self.context;
         let mut messages = BTreeSet::new();
-        let mut changes = Vec::new();
-        for Finding { key, error } in findings {
-            if (self.context.is_wanted)(&key) && messages.insert(error.message.clone()) {
-                let failed = State::failed(&error.into(), sources);
-                changes.extend(Change::between(
-                    &key,
-                    OldAndNew { old: &State::Missing, new: &failed },
-                    OldAndNew::same(sources),
-                ));
+        for Finding { key, error } in self.findings(paired) {
+            if request.wants(&key) && messages.insert(error.message.clone()) {
+                outcome.changes.planned.extend(new_error(&key, error, sources));
             }
         }
-        outcome.changes.planned.extend(changes);
     }
 
     fn loses_output(&self, paired: &PairedStack<'_>) -> bool {
@@ -104,15 +93,10 @@ impl<'b> BetweenStacks<'b> {
         };
         let old = self.boundary(DiffSide::Old, paired);
         let old = old.as_deref();
-        let has_existed = paired
-            .stacks
-            .old
-            .is_some_and(|stack| self.context.boundaries.exists(DiffSide::Old, stack));
+        let has_existed = paired.stacks.old.is_some_and(|old| self.context.checkouts.old.has(old));
         // If the old version does not load, nothing tells which errors are new.
-        if (has_existed && old.is_none())
-            || new.may_be_excluded
-            || self.examples.contains(paired.name)
-        {
+        let is_old_broken = has_existed && old.is_none();
+        if is_old_broken || new.may_be_excluded || self.context.examples.contains(paired.name) {
             return Vec::new();
         }
         let mut findings = old.map_or_default(|old| renamed_variables(old, &new));
@@ -129,7 +113,9 @@ impl<'b> BetweenStacks<'b> {
 
     /// Finds the required variables that a stack lacks, although a *sibling* sets them: a stack with the same variables.
     ///
-    /// Whoever runs Terraform may pass any variable. So a sibling counts only if it lacks what the stack has lacked all along.
+    /// If a commit adds `var.zone` and sets it in `test.tfvars` but not in `live.tfvars`, the stack `live` gets an error.
+    /// But a script may pass any variable. So a sibling is ignored if it sets a variable that was unset here all along:
+    /// the two stacks then get their values in different ways.
     fn unset_variables(&self, old: Option<&StackBoundary>, new: &StackBoundary) -> Vec<Finding> {
         let secret_names = self.context.site.settings.secrets();
         let mut newly_unset = Vec::new();
@@ -169,11 +155,9 @@ impl<'b> BetweenStacks<'b> {
 
         let mut findings = Vec::new();
         for name in newly_unset {
+            let passed_by_script = format!("(TF_VAR_|-var.{{1,3}}){name}([^[:alnum:]_]|$)");
             if let Some((sibling, _)) = setter_of(name)
-                && !self
-                    .context
-                    .revisions
-                    .may_contain(&format!("(TF_VAR_|-var.{{1,3}}){name}([^[:alnum:]_]|$)"))
+                && !self.context.revisions.may_contain(&passed_by_script)
             {
                 let error =
                     error(format!("`var.{name}` has no value here, but has one in `{sibling}`"))
@@ -200,17 +184,17 @@ impl<'b> BetweenStacks<'b> {
         findings
     }
 
-    /// Returns an absolute path from the top, if it is missing and no checkout or tool would bring it.
+    /// Checks that a path is missing, and that no checkout or tool would bring it. If so, returns it from the top.
     fn surely_missing<'p>(&self, absolute: &'p str) -> Option<&'p str> {
         let changes = &self.context.revisions.changes;
         let files = &*self.context.checkouts.new.files;
         let from_top = below(&changes.root, absolute)?;
-        // Tools keep their copies of code in hidden directories, and go-getter takes a query after a path.
-        // Strata knows the units that a stack file generates, which git usually ignores.
+        // Git usually ignores the units in `.terragrunt-stack`, but Strata knows which ones the stack file generates.
         let written = from_top.replace("/.terragrunt-stack/", "/");
         let written = written.trim_start_matches(".terragrunt-stack/");
         let is_generated = written != from_top && from_top.ends_with("/terragrunt.hcl");
         let path = if is_generated { written } else { from_top };
+        // Tools keep their copies of code in hidden directories, and a `source` may have a query after its path.
         let may_be_made = path.starts_with('.') || path.contains("/.") || path.contains('?');
         let is_in_submodule =
             changes.absent.iter().any(|submodule| below(submodule, absolute).is_some());
@@ -236,24 +220,19 @@ impl<'b> BetweenStacks<'b> {
         new: &StackBoundary,
     ) -> Option<Finding> {
         let is_same = |other: &StackBoundary| other.state.likeness(&new.state) == Likeness::Same;
+        // A backend with an unknown setting is not even the same as itself.
         let is_known = is_same(new);
         if !is_known || old.is_some_and(is_same) {
             return None;
         }
-        let mut owner = None;
-        for (paired, other) in self.all_boundaries(DiffSide::New) {
-            let is_elsewhere =
-                paired.stacks.new.is_some_and(|other| other.directory != stack.directory);
-            if is_elsewhere
+        let (owner, _) = self.all_boundaries(DiffSide::New).iter().find(|(paired, other)| {
+            paired.stacks.new.is_some_and(|other| other.directory != stack.directory)
                 && is_same(other)
                 && !other.may_be_excluded
-                && !self.examples.contains(paired.name)
-            {
-                owner.get_or_insert(paired.name);
-            }
-        }
-        let owner = owner?;
-        // If several directories have had this backend all along, it only holds the place for the real one.
+                && !self.context.examples.contains(paired.name)
+        })?;
+        let owner = owner.name;
+        // If several directories have had this backend all along, it is a dummy that a script replaces.
         let mut old_directories = BTreeSet::new();
         for (paired, other) in self.all_boundaries(DiffSide::Old) {
             if is_same(other) {
@@ -281,14 +260,8 @@ impl<'b> BetweenStacks<'b> {
     /// Lists all stacks of one revision that load.
     pub(super) fn all_boundaries(&self, side: DiffSide) -> &BoundariesOfSide<'b> {
         self.loaded[side].get_or_init(|| {
-            let boundaries = parallel::map_deep(self.all, |paired| self.boundary(side, paired));
-            let mut loaded = Vec::new();
-            for (paired, boundary) in self.all.iter().zip(boundaries) {
-                if let Some(boundary) = boundary {
-                    loaded.push((paired, boundary));
-                }
-            }
-            loaded
+            let load = |paired| Some((paired, self.boundary(side, paired)?));
+            parallel::map_deep(self.all, load).into_iter().flatten().collect()
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Plays down the changes in the settings of a block where they say little.
+//! Lowers the weight of a changed setting if its block has no instances, or comes or goes as a whole.
 //!
 //! A *setting* is a part of a block that has no value, such as the `lifecycle` of a resource. Each setting is an
 //! item of its own, so it has changes apart from those of its block.
@@ -53,11 +53,6 @@ pub(super) fn mark_in_whole_blocks(changes: &mut [Change], sides: &OldAndNew<Eva
 
 /// Lists the blocks that have instances on a side, by their addresses without keys.
 fn block_addresses(side: &EvaluatedSide) -> BTreeSet<String> {
-    let mut addresses = BTreeSet::new();
-    for item in &side.plan.items {
-        if item.kind == ItemKind::Block {
-            addresses.insert(without_keys(&item.address));
-        }
-    }
-    addresses
+    let instances = side.plan.items.iter().filter(|item| item.kind == ItemKind::Block);
+    instances.map(|item| without_keys(&item.address)).collect()
 }

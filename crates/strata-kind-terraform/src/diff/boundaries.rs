@@ -7,7 +7,6 @@ use std::ops::Deref;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_files::{DiffSide, OldAndNew};
-use strata_site::parallel;
 use strata_terraform::boundary::Boundary;
 use strata_terraform::stacks::{Checkout, StackDefinition};
 
@@ -66,16 +65,6 @@ impl<'b> Boundaries<'b> {
         let entry = (stack.clone(), boundary.clone());
         self.lock(side).entry(stack.directory.clone()).or_default().push(entry);
         boundary
-    }
-
-    /// Finds the boundaries of several stacks on all cores, and leaves out the stacks that do not load.
-    pub(super) fn of_all<'s>(
-        &self,
-        side: DiffSide,
-        stacks: &[&'s StackDefinition],
-    ) -> Vec<(&'s StackDefinition, Arc<StackBoundary>)> {
-        let found = parallel::map_deep(stacks, |stack| Some((*stack, self.get(side, stack)?)));
-        found.into_iter().flatten().collect()
     }
 
     fn find(&self, side: DiffSide, stack: &StackDefinition) -> Option<StackBoundary> {

@@ -12,7 +12,7 @@ use strata_repository::Sides;
 use strata_site::parallel;
 use strata_terraform::stacks::{Reach, StackDefinition, Survey};
 
-use super::pairing::{PairedStack, ReachBySide};
+use super::pairing::PairedStack;
 use super::paths::{aliases, defines_units, is_in_any, is_incidental, is_terraform_file};
 use super::unseen::may_read_unseen;
 
@@ -35,6 +35,7 @@ pub(super) struct ChangedPath<'c> {
 pub(super) enum Way {
     /// Only through its variables, and what else Terragrunt gives it. Its modules can read no changed file.
     Inputs,
+    /// Also through its code, or the files that its modules read.
     Any,
 }
 
@@ -74,16 +75,16 @@ impl<'c> ChangedPaths<'c> {
 
     fn touches_any<'p>(&self, mut paths: impl Iterator<Item = &'p String>) -> bool {
         // A changed link or submodule may also be above a directory.
-        paths.any(|own| self.all().any(|it| below(own, it).is_some() || below(it, own).is_some()))
+        let are_nested = |one, other| below(one, other).is_some() || below(other, one).is_some();
+        paths.any(|own| self.all().any(|changed| are_nested(own, changed)))
     }
 
-    /// Names the stacks that the change may reach. `reaches` is in the order of `all`.
+    /// Names the stacks that the change may reach, each with the way.
     ///
     /// `module_directories` are the directories of the modules of all stacks.
     pub(super) fn reached_stacks<'p>(
         &self,
         all: &[PairedStack<'p>],
-        reaches: &[ReachBySide],
         module_directories: &BTreeSet<String>,
         new_survey: &Survey<'_>,
     ) -> BTreeMap<&'p str, Way> {
@@ -91,9 +92,9 @@ impl<'c> ChangedPaths<'c> {
         // A file in no stack's directory is there to be shared, so any stack that reads files may read it.
         let has_shared_data = data.iter().any(|file| !is_in_any(module_directories, file));
 
-        let with_reaches: Vec<_> = all.iter().zip(reaches).collect();
-        let ways = parallel::map(&with_reaches, |(paired, reaches)| {
-            let OldAndNew { old: Some(old_reach), new: Some(new_reach) } = reaches else {
+        let ways = parallel::map(all, |paired| {
+            // A stack that comes, goes or gets another definition is always compared in full.
+            let OldAndNew { old: Some(old_reach), new: Some(new_reach) } = &paired.reach else {
                 return Some(Way::Any);
             };
             let Some(stack) = paired.stacks.new.filter(|new| paired.stacks.old == Some(new)) else {
@@ -108,7 +109,8 @@ impl<'c> ChangedPaths<'c> {
                     || new_survey.may_name_in_data(stack, new_reach, &data, &others));
             if is_reached_by_data {
                 Some(Way::Any)
-            } else if [old_reach, new_reach].iter().any(|it| self.reaches_inputs(stack, it)) {
+            } else if self.reaches_inputs(stack, old_reach) || self.reaches_inputs(stack, new_reach)
+            {
                 Some(Way::Inputs)
             } else {
                 None

@@ -15,8 +15,8 @@ use std::convert::Infallible;
 
 use strata_diagnostics::{Diagnostics, SourceMap, Span};
 use strata_files::{DiffSide, OldAndNew};
-use strata_site::diff::DoubtSource;
-use strata_site::diff::{Change, DiffPaths};
+use strata_repository::DiffRequest;
+use strata_site::diff::{Change, DoubtSource};
 use strata_site::{Location, State};
 use strata_terraform::{
     Cause, Concern, ConcernKind, DoubtedValue, Item, ItemKind, Mention, doubts, exact_numbers,
@@ -53,9 +53,8 @@ pub(crate) struct CodeDoubt {
 pub(crate) struct StackComparer<'c> {
     /// The paths in the code through which a function may read a changed file. `None` unless the sides are revisions.
     pub changed_reads: Option<&'c BTreeSet<&'c Mention>>,
-    /// Says whether the user asks for an address.
-    pub is_wanted: &'c dyn Fn(&str) -> bool,
-    pub paths: DiffPaths<'c>,
+    /// Says which addresses the user asks for, and which paths into their values.
+    pub request: &'c DiffRequest<'c>,
     pub sources: &'c SourceMap,
     /// Whether the sides are among the stacks of a repository, which ignore the environment.
     pub has_site: bool,
@@ -76,13 +75,12 @@ impl StackComparer<'_> {
         fates::doubt_errors_of_unknown_instances(&mut found.changes);
         let refusals = fates::refusals(&found.changes, &sides.new, self.sources);
         found.changes.extend(refusals);
-        if !self.paths.is_empty() {
+        let paths = self.request.paths;
+        if !paths.is_empty() {
             // A difference outside the paths explains a concern just as well.
             let shown = ShownPaths::of(&found.changes);
-            found
-                .fallback
-                .retain(|doubt| self.paths.may_include(&doubt.edit) && !shown.covers(doubt));
-            found.changes.retain(|change| self.paths.may_include(&change.edit));
+            found.fallback.retain(|doubt| paths.may_include(&doubt.edit) && !shown.covers(doubt));
+            found.changes.retain(|change| paths.may_include(&change.edit));
         }
         found
     }
@@ -118,7 +116,7 @@ impl StackComparer<'_> {
         // `--key 'aws_instance.web?0?'` also asks for the statements of that block.
         let mut wanted_blocks = BTreeSet::new();
         for item in &new.items {
-            if (self.is_wanted)(&item.address) {
+            if self.request.wants(&item.address) {
                 wanted_blocks.insert(without_keys(&item.address));
             }
         }
@@ -139,7 +137,7 @@ impl StackComparer<'_> {
         wanted_blocks: &BTreeSet<String>,
     ) {
         let Concern { address, path, span, kind, code, .. } = concern;
-        let is_wanted_by_name = (self.is_wanted)(&address);
+        let is_wanted_by_name = self.request.wants(&address);
         if !is_wanted_by_name && !wanted_blocks.contains(&address) {
             return;
         }
@@ -178,10 +176,8 @@ impl StackComparer<'_> {
         let (old_items, former_addresses) = new_plan.moves.applied_to(&old_plan.items, new_items);
         let old = by_address(&old_items);
         let new = by_address(new_items);
-        let mut moved_blocks = BTreeSet::new();
-        for address in former_addresses.keys() {
-            moved_blocks.insert(without_keys(address));
-        }
+        let moved_blocks: BTreeSet<_> =
+            former_addresses.keys().map(|key| without_keys(key)).collect();
         let mut doubts_by_address: BTreeMap<String, Vec<DoubtedValue>> = BTreeMap::new();
         for doubt in doubts(&old_items, new_items, false) {
             doubts_by_address.entry(doubt.address.clone()).or_default().push(doubt);
@@ -191,7 +187,7 @@ impl StackComparer<'_> {
         let removed = old_items.iter().filter(|item| !new.contains_key(&*item.address));
         for item in new_items.iter().chain(removed) {
             let address = item.address.as_str();
-            if !(self.is_wanted)(address) {
+            if !self.request.wants(address) {
                 continue;
             }
             let versions =
@@ -242,7 +238,7 @@ impl StackComparer<'_> {
         if item.kind == ItemKind::Value
             && doubts.is_empty()
             && let Some(changes) =
-                Change::between_paths(&item.address, self.paths, both, self.sources)
+                Change::between_paths(&item.address, self.request.paths, both, self.sources)
         {
             return changes;
         }
@@ -368,29 +364,23 @@ fn align_placeholders(
         return;
     }
     let Ok(aligned) = old.replace_leaves::<Infallible>(&mut |path, leaf| {
-        let is_aligned = paths.contains(path.steps()) && !leaf.contains_marks();
-        Ok(if is_aligned {
-            path.get(new).filter(|new| !new.contains_marks()).cloned()
-        } else {
-            None
-        })
+        if paths.contains(path.steps()) && !leaf.contains_marks() {
+            return Ok(path.get(new).filter(|new| !new.contains_marks()).cloned());
+        }
+        Ok(None)
     });
     *old = aligned;
 }
 
-/// Whether each cause is one of the `others`, a part of one, or a value around one. No causes stand for any.
+/// Whether the address of each cause equals, extends or starts one of the `others`. An empty list of `others` fits all.
 fn are_all_among(causes: &[Cause], others: &[Cause]) -> bool {
     let is_within = |inner: &Cause, outer: &Cause| {
         let rest = inner.address.strip_prefix(&outer.address);
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
     };
-    for cause in causes {
-        let is_related = |other| is_within(cause, other) || is_within(other, cause);
-        if !others.is_empty() && !others.iter().any(is_related) {
-            return false;
-        }
-    }
-    true
+    let is_among_others =
+        |cause| others.iter().any(|other| is_within(cause, other) || is_within(other, cause));
+    others.is_empty() || causes.iter().all(is_among_others)
 }
 
 fn errors_of(item: Option<&Item>) -> Option<&Diagnostics> {
@@ -419,13 +409,8 @@ fn empty_like(value: &Value) -> Option<Value> {
 
 /// Whether a side has an error for a block around an item, such as `module.net` for `module.net[0].aws_vpc.main`.
 fn is_in_failing_block(side: &ItemsByAddress<'_>, item: &Item) -> bool {
-    for (end, _) in item.address.match_indices(['[', '.']) {
-        let block = side.get(&item.address[..end]).copied();
-        if errors_of(block).is_some() {
-            return true;
-        }
-    }
-    false
+    let mut blocks = item.address.match_indices(['[', '.']).map(|(end, _)| &item.address[..end]);
+    blocks.any(|block| errors_of(side.get(block).copied()).is_some())
 }
 
 /// Replaces the values of a change with a doubt, if it refers to a resource that moves.

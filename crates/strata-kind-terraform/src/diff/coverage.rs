@@ -7,23 +7,20 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use strata_files::OldAndNew;
 use strata_files::path::{self, below};
 use strata_site::diff::{Evidence, Gap, Ledger};
 use strata_terraform::Mention;
-use strata_terraform::stacks::Listing;
 
-use super::changed::{ChangedPath, ChangedPaths};
-use super::hidden_directories;
-use super::pair::DiffContext;
-use super::pairing::ReachBySide;
+use super::changed::ChangedPath;
+use super::pairing::PairedStack;
 use super::paths::{
     CODE_SUFFIXES, defines_units, has_suffix, is_absent_submodule, is_incidental,
     is_terraform_file, is_terraform_or_terragrunt_file,
 };
+use super::revisions::DiffContext;
 use super::unseen::may_read_unseen;
 use super::wrappers::WrapperFiles;
-use crate::diff::gaps;
+use super::{gaps, hidden_directories};
 
 /// The paths that any stack reads on either side.
 #[derive(Default)]
@@ -37,9 +34,9 @@ pub(super) struct CombinedReach {
 }
 
 impl CombinedReach {
-    pub(super) fn of(reaches: &[ReachBySide]) -> Self {
+    pub(super) fn of(all: &[PairedStack<'_>]) -> Self {
         let mut combined = Self::default();
-        for reach in reaches.iter().flatten().flatten() {
+        for reach in all.iter().flat_map(|paired| &paired.reach).flatten() {
             combined.module_directories.extend(reach.directories.iter().cloned());
             combined.unit_files.extend(reach.files.iter().cloned());
             combined.unseen.extend(reach.unseen.iter().cloned());
@@ -53,39 +50,36 @@ impl CombinedReach {
     }
 }
 
+/// Enters each changed file in the ledger.
+///
+/// Returns the files and directories that may need a plan, and that belong to no stack.
+pub(super) fn enter_files(
+    context: &DiffContext<'_>,
+    reach: &CombinedReach,
+    ledger: &mut Ledger<'_>,
+) -> BTreeSet<String> {
+    let wrappers = WrapperFiles::of(context);
+    let mut coverage = StackCoverage { context, reach, wrappers, unplanned: BTreeSet::new() };
+    for file in &context.changed.files {
+        coverage.enter_file(file, ledger);
+    }
+    coverage.unplanned
+}
+
 /// Judges the changed files by what all stacks together cover.
-pub(super) struct StackCoverage<'r> {
-    pub context: &'r DiffContext<'r>,
-    pub changed: &'r ChangedPaths<'r>,
-    pub listings: &'r OldAndNew<Listing>,
-    pub reach: &'r CombinedReach,
-    /// Whether only some stacks are selected.
-    pub is_partial: bool,
+struct StackCoverage<'r> {
+    context: &'r DiffContext<'r>,
+    reach: &'r CombinedReach,
+    wrappers: WrapperFiles,
+    /// The result of [`enter_files`] so far.
+    unplanned: BTreeSet<String>,
 }
 
 impl StackCoverage<'_> {
-    /// Enters each changed file in the ledger.
-    ///
-    /// Returns the files and directories that may need a plan, and that belong to no stack.
-    pub(super) fn enter(&self, ledger: &mut Ledger<'_>) -> BTreeSet<String> {
-        let DiffContext { site, revisions, .. } = self.context;
-        let wrappers = WrapperFiles::of(self.listings, &revisions.files(), &site.repository);
-        let mut unplanned = BTreeSet::new();
-        for file in &self.changed.files {
-            self.enter_file(file, &wrappers, ledger, &mut unplanned);
-        }
-        unplanned
-    }
-
-    fn enter_file(
-        &self,
-        file: &ChangedPath<'_>,
-        wrappers: &WrapperFiles,
-        ledger: &mut Ledger<'_>,
-        unplanned: &mut BTreeSet<String>,
-    ) {
-        let DiffContext { site, revisions, .. } = self.context;
+    fn enter_file(&mut self, file: &ChangedPath<'_>, ledger: &mut Ledger<'_>) {
+        let DiffContext { site, select, revisions, .. } = self.context;
         let absolute = file.absolute;
+        // This is the weakest evidence, so any gap or other evidence replaces it.
         ledger.close(absolute, Evidence::NoInput);
 
         let is_read = file.aliases.iter().any(|alias| self.reach.has(alias));
@@ -97,11 +91,11 @@ impl StackCoverage<'_> {
         }
 
         let Some(path) = file.aliases.first() else { return };
-        if wrappers.contains(path) && !has_same_code {
+        if self.wrappers.contains(path) && !has_same_code {
             ledger.leave_open(absolute, gaps::WRAPPER);
-            unplanned.insert(path.clone());
+            self.unplanned.insert(path.clone());
         }
-        if self.is_partial {
+        if select.is_given() {
             return;
         }
         if is_absent_submodule(absolute, &revisions.changes) {
@@ -111,20 +105,14 @@ impl StackCoverage<'_> {
             return;
         }
         if is_incidental(Path::new(path)) {
-            self.enter_hidden_file(absolute, path, ledger, unplanned);
+            self.enter_hidden_file(absolute, path, ledger);
         } else {
-            self.enter_unread_file(absolute, path, ledger, unplanned);
+            self.enter_unread_file(absolute, path, ledger);
         }
     }
 
     /// Adds a gap for a file of a module or a unit in a hidden directory, which the guess has left out.
-    fn enter_hidden_file(
-        &self,
-        absolute: &str,
-        path: &str,
-        ledger: &mut Ledger<'_>,
-        unplanned: &mut BTreeSet<String>,
-    ) {
+    fn enter_hidden_file(&mut self, absolute: &str, path: &str, ledger: &mut Ledger<'_>) {
         let Some(hidden) = hidden_directories::around(path) else { return };
         // A stack that uses this part of the directory has judged the file.
         let mut used = self.reach.module_directories.iter().chain(&self.reach.unit_files);
@@ -137,22 +125,16 @@ impl StackCoverage<'_> {
         let directory = path::parent(path);
         ledger.add_gap(gap, directory);
         if gap == gaps::TERRAGRUNT {
-            unplanned.insert(directory.to_owned());
+            self.unplanned.insert(directory.to_owned());
         }
     }
 
     /// Adds the gap, if any, for a file of the site that is within the reach of no stack.
-    fn enter_unread_file(
-        &self,
-        absolute: &str,
-        path: &str,
-        ledger: &mut Ledger<'_>,
-        unplanned: &mut BTreeSet<String>,
-    ) {
+    fn enter_unread_file(&mut self, absolute: &str, path: &str, ledger: &mut Ledger<'_>) {
         let directory = path::parent(path);
         if defines_units(path) {
             ledger.add_gap(gaps::TERRAGRUNT, directory);
-            unplanned.insert(directory.to_owned());
+            self.unplanned.insert(directory.to_owned());
         } else if self.reach.unit_files.contains(directory) {
             // The unit in that directory has judged the file.
         } else if self.is_module(directory) {
@@ -162,10 +144,10 @@ impl StackCoverage<'_> {
             }
         } else if is_terraform_file(path)
             && !self.is_var_file_of_a_stack(absolute)
-            && !may_read_unseen(&self.reach.unseen, absolute, self.changed.top)
+            && !may_read_unseen(&self.reach.unseen, absolute, self.context.changed.top)
         {
             ledger.leave_open(absolute, gaps::VARIABLE_FILE);
-            unplanned.insert(path.to_owned());
+            self.unplanned.insert(path.to_owned());
         }
     }
 
@@ -175,7 +157,7 @@ impl StackCoverage<'_> {
 
     /// Whether a directory has a module in either revision.
     fn is_module(&self, directory: &str) -> bool {
-        let mut modules = self.listings.old.modules.iter().chain(&self.listings.new.modules);
+        let mut modules = self.context.listings.iter().flat_map(|listing| &listing.modules);
         modules.any(|module| module == directory)
     }
 }

@@ -11,6 +11,7 @@ use strata_site::diff::{Kind, WHOLE_HOST};
 use strata_terraform::ItemKind;
 
 use super::addresses::without_keys;
+use super::both_ok;
 use super::outcome::StackOutcome;
 use super::pair::StackPair;
 use super::paths::is_variable_file;
@@ -40,7 +41,7 @@ impl StackPair<'_> {
         let reason = format!(
             "the defaults turn it off, but whoever sets `{unset}` may set others; list them in `strata.toml`"
         );
-        let other = self.compare_sides(&other_sides, OldAndNew { old: true, new: true });
+        let other = self.compare_sides(&other_sides);
         for mut change in other.changes.planned {
             let edit = &mut change.edit;
             let is_of_block = edit.key != WHOLE_HOST && edit.kind != Kind::Fails;
@@ -58,12 +59,10 @@ impl StackPair<'_> {
             return None;
         }
         let secret_names = self.context.site.settings.secrets();
-        for item in &plan.items {
-            let (Some(name), Ok(value)) = (item.address.strip_prefix("var."), &item.value) else {
-                continue;
-            };
+        for (name, item) in plan.variables() {
             // A secret comes from the environment even if the repository has all other values.
-            if value.contains_unknown()
+            if let Ok(value) = &item.value
+                && value.contains_unknown()
                 && !value.contains_marks()
                 && !secret_names.is_secret_name(name)
             {
@@ -80,13 +79,11 @@ impl StackPair<'_> {
         let recipes = || {
             OldAndNew::from_fn(|side| {
                 let mut stack = self.stacks[side]?.clone();
-                for item in &sides[side].plan.items {
-                    stack.vars.extend(item.address.strip_prefix("var.").map(str::to_owned));
-                }
+                // In `vars`, a name without a value makes the variable unknown.
+                stack.vars.extend(sides[side].plan.variables().map(|(name, _)| name.to_owned()));
                 Some(LoadRecipe::of_stack(&stack, &self.context.checkouts[side]))
             })
         };
-        let evaluated = self.evaluate(recipes);
-        Some(OldAndNew { old: evaluated.old.ok()?, new: evaluated.new.ok()? })
+        both_ok(self.evaluate(recipes)).ok()
     }
 }

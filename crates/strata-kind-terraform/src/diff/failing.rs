@@ -6,9 +6,9 @@
 
 use std::path::Path;
 
-use strata_files::OldAndNew;
 use strata_site::diff::is_document;
 
+use super::both_ok;
 use super::outcome::StackOutcome;
 use super::pair::StackPair;
 use super::paths::has_extension;
@@ -27,26 +27,21 @@ impl StackPair<'_> {
                 Some(open.map(|open| LoadRecipe::of_open_stack(open, checkout)))
             })
         };
-        let sides = self.evaluate(recipes);
-        let OldAndNew { old: Ok(old), new: Ok(new) } = sides else {
+        let Ok(sides) = both_ok(self.evaluate(recipes)) else {
             // A file does not parse, and may name a changed one.
             return self.changes_only_prose().then(StackOutcome::default);
         };
-        let exists = OldAndNew { old: true, new: true };
-        let outcome = self.compare_sides(&OldAndNew { old, new }, exists);
+        let outcome = self.compare_sides(&sides);
         let is_reached = outcome.needs_plan() || outcome.verdicts.has_compared_a_file();
         if is_reached { None } else { Some(outcome) }
     }
 
     /// Whether only documents and comments change.
     fn changes_only_prose(&self) -> bool {
-        for changed in &self.context.revisions.changes.changed {
+        self.context.revisions.changes.changed.iter().all(|changed| {
             let path = Path::new(changed);
             let is_prose = is_document(path) || has_extension(path, &["md"]);
-            if !is_prose && !self.context.differs_only_in_comments(changed) {
-                return false;
-            }
-        }
-        true
+            is_prose || self.context.differs_only_in_comments(changed)
+        })
     }
 }

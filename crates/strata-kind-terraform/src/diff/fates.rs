@@ -8,14 +8,13 @@ use std::collections::BTreeMap;
 
 use strata_diagnostics::SourceMap;
 use strata_files::OldAndNew;
-use strata_site::State;
 use strata_site::diff::{Change, Edit, Kind, ResourceFate};
 use strata_terraform::Item;
 
 use super::addresses::without_keys;
-use super::between;
 use super::plan::Plan;
 use super::side::EvaluatedSide;
+use super::{between, new_error};
 
 pub(super) const UNKNOWN_INSTANCES: &str = "the instances are known only after apply";
 
@@ -74,31 +73,20 @@ pub(super) fn refusals(
     let module = LazyCell::new(|| new.module());
     let mut refusals = Vec::new();
     for (block, mut addresses) in destroyed_by_block {
+        // A literal `true` protects all instances. An expression may have another value in each instance of a module.
         let constant = module.as_ref().and_then(|module| module.prevents_destroy(&block));
-        let computed = |address: &String| {
-            let resource = address.strip_suffix(']').and_then(|it| it.rsplit_once('['));
-            new.plan.protected.get(resource.map_or(address.as_str(), |(start, _)| start)).copied()
+        let computed = |address: &str| new.plan.protected.get(without_own_key(address)).copied();
+        addresses.retain(|address| constant.is_some() || computed(address).is_some());
+        let Some((first, others)) = addresses.split_first() else { continue };
+        let Some(span) = constant.or_else(|| computed(first)) else { continue };
+        let subject = match others.len() {
+            0 => format!("`{first}` has"),
+            more => format!("`{first}` and {more} more have"),
         };
-        if constant.is_none() {
-            addresses.retain(|address| computed(address).is_some());
-        }
-        if let Some(span) = constant.or_else(|| computed(addresses.first()?)) {
-            let first = &addresses[0];
-            let subject = match addresses.len() - 1 {
-                0 => format!("`{first}` has"),
-                more => format!("`{first}` and {more} more have"),
-            };
-            let error = between::error(format!("{subject} `prevent_destroy`, but would be destroyed"))
-                .at(span, "")
-                .hint("if the state still has it, keep it, add a `moved` block, or remove `prevent_destroy`");
-            let failed = State::failed(&error.into(), sources);
-            let key = format!("{block}.lifecycle");
-            refusals.extend(Change::between(
-                &key,
-                OldAndNew { old: &State::Missing, new: &failed },
-                OldAndNew::same(sources),
-            ));
-        }
+        let error = between::error(format!("{subject} `prevent_destroy`, but would be destroyed"))
+            .at(span, "")
+            .hint("if the state still has it, keep it, add a `moved` block, or remove `prevent_destroy`");
+        refusals.extend(new_error(&format!("{block}.lifecycle"), error, sources));
     }
     refusals
 }
@@ -152,6 +140,14 @@ fn has_objects_at(plan: &Plan, test: impl Fn(&str) -> bool) -> bool {
 
 fn is_inside(address: &str, call: &str) -> bool {
     address.strip_prefix(call).is_some_and(|rest| rest.starts_with('.'))
+}
+
+/// Turns `module.net[0].aws_subnet.all["a"]` into `module.net[0].aws_subnet.all`.
+fn without_own_key(address: &str) -> &str {
+    match address.rsplit_once('[') {
+        Some((block, key)) if key.ends_with(']') => block,
+        _ => address,
+    }
 }
 
 /// Turns `module.net[0].aws_vpc.main` into `module.net.aws_vpc.main`.

@@ -8,11 +8,11 @@ use strata_files::path::below;
 use strata_site::diff::Gap;
 use strata_terraform::stacks::{Listing, Repository};
 
-use super::pair::DiffContext;
 use super::paths::{has_extension, is_in_any, is_incidental, is_terraform_file};
+use super::revisions::DiffContext;
 use crate::diff::gaps;
 
-/// Returns the innermost hidden directory around a file, unless the file is a copy.
+/// Returns the innermost hidden directory around a file, unless the file is in a tool's copy of code, such as `.terraform`.
 pub(super) fn around(path: &str) -> Option<&str> {
     let mut innermost = None;
     for (end, _) in path.match_indices('/') {

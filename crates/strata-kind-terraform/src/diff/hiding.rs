@@ -2,8 +2,14 @@
 //!
 //! Only a provider knows which arguments are secrets. So here, names such as `password` count for any audience.
 //!
-//! The evaluation of a side has followed the guessed secrets on its trail. This adds the secrets that the code declares
-//! or uses. If a stack still shows something that may be a secret, the secrets of all other stacks are hidden in it too.
+//! Secrets are found in three ways:
+//!
+//! * *Guessed* ones have a telling name or form. The evaluation has followed them on a *trail*, which records each
+//!   line that is computed from one.
+//! * *Declared* ones are `sensitive` in the code.
+//! * *Used* ones go into a place for secrets, as `var.seed` does in `password = var.seed`.
+//!
+//! If a stack still shows something that may be a secret, the secrets of all other stacks are hidden in it too.
 
 use std::collections::{BTreeSet, HashSet};
 use std::sync::OnceLock;
@@ -17,9 +23,9 @@ use strata_site::secrets::{
 };
 use strata_terraform::Item;
 use strata_terraform::stacks::{Checkout, StackDefinition};
-use strata_value::{Origin, SecretLine, SecretTrail, Step, Value};
+use strata_value::{Origin, SecretLine, SecretTrail, Value};
 
-use super::addresses::{is_module_call, without_keys};
+use super::addresses::{is_module_call, value_at, without_keys};
 use super::illustrate::is_literal_or_reference;
 use super::plan::{LoadRecipe, Plan};
 use super::side::{EvaluatedSide, all_plans, has_unread_code};
@@ -104,12 +110,12 @@ impl StackSecrets {
         for side in sides {
             found.add_sketch(side, settings.secrets());
         }
-        // Many counts equal a small number. But one that changes together with a secret is that secret.
+        // A small sensitive number, such as 3, equals many inputs by chance. So follow it only if it changes.
         let numbers = sides.as_ref().map(sensitive_numbers);
-        found.used.extend(numbers.old.symmetric_difference(&numbers.new).map(|it| Value::text(it)));
-        for value in
-            plain_values_of_sops(sides, secret_inputs.encrypted_keys()).into_iter().flatten()
-        {
+        for number in numbers.old.symmetric_difference(&numbers.new) {
+            found.used.push(Value::text(number));
+        }
+        for value in plain_values_of_sops(sides, secret_inputs.encrypted_keys()) {
             found.filter.texts.add_declared("", &value);
             found.used.push(value);
         }
@@ -117,19 +123,20 @@ impl StackSecrets {
         found
     }
 
+    /// Adds the secrets in the value of an item. `secret_variables` are the names that some module declares sensitive.
     fn add_item(&mut self, item: &Item, secret_variables: &BTreeSet<String>, judge: &Secrets) {
         if let Some(written) = &item.written {
             self.filter.add("", written);
         }
         let Ok(value) = &item.value else { return };
-        // Any other mark comes from one of these, or from a secret of the review.
+        // A mark on any other item comes from a variable, or from one of the `review.secrets`.
         if let Some(name) = item.address.strip_prefix("var.") {
             for (_, part) in value.leaves().filter(|(_, part)| part.contains_marks()) {
                 self.add_used(name, part, judge);
             }
         }
         self.add_secret_arguments(&item.address, value, judge);
-        // Another copy of a module that was not read, or another module, may declare a sensitive variable of this name.
+        // Strata has not read the module that gets these arguments. So go by the names that are sensitive elsewhere.
         if item.address == "inputs" || is_module_call(&without_keys(&item.address)) {
             for argument in value.as_map().into_iter().flatten() {
                 let name = argument.key.to_string();
@@ -157,14 +164,15 @@ impl StackSecrets {
         }
     }
 
-    /// A sketch shows the known parts of a string that is unknown as a whole.
+    /// Adds the secrets in the sketch of a side, if the diff has one. It shows the known parts of unknown strings.
     fn add_sketch(&mut self, side: &EvaluatedSide, judge: &Secrets) {
-        for item in side.sketch_if_made() {
+        let Some(sketch) = side.sketched.get() else { return };
+        for item in &sketch.items {
             if let Ok(value) = &item.value {
                 self.add_secret_arguments(&item.address, value, judge);
             }
         }
-        for secret in side.sketched_secrets() {
+        for secret in &sketch.secrets {
             for (_, leaf) in secret.unmark_deep().0.leaves() {
                 // The plan has the literals, and a stand-in alone is not a secret.
                 if leaf.as_str().is_some_and(|text| !is_literal_or_reference(text)) {
@@ -174,7 +182,7 @@ impl StackSecrets {
         }
     }
 
-    /// Like [`Self::add_used`], for a value without a mark. All of it is hidden under that name.
+    /// Like [`Self::add_used`], for a value without a mark. Also hides each of its lines wherever it appears under `name`.
     fn add_in_place(&mut self, name: &str, secret: &Value, judge: &Secrets) {
         self.add_used(name, secret, judge);
         for text in secret.leaves().filter_map(|(_, leaf)| scalar_text(leaf)) {
@@ -203,7 +211,7 @@ impl StackSecrets {
 
     /// Adds the random inputs that a secret is made of, as in `password = "${var.seed}-1"`.
     fn add_inputs_inside_secrets(&mut self, plan: &Plan) {
-        for item in plan.items.iter().filter(|item| item.address.starts_with("var.")) {
+        for (_, item) in plan.variables() {
             for (path, leaf) in item.value.iter().flat_map(Value::leaves) {
                 let Some(text) = leaf.as_str().filter(|text| looks_random(text)) else { continue };
                 let is_part = |secret: &str| {
@@ -237,7 +245,9 @@ impl StackSecrets {
     }
 }
 
-/// Follows each value that equals a used secret. A word may do that by chance, so it must also have the secret's origin.
+/// Returns a trail that follows each value which equals a used secret.
+///
+/// A common word such as `postgres` may be equal by chance, so it must also have the origin of the secret.
 fn trail_of_inputs(used: &[Value]) -> SecretTrail {
     let mut secrets = HashSet::new();
     for secret in used {
@@ -304,29 +314,24 @@ pub(crate) fn hide(
 }
 
 /// Lists the values that each side has in plain text, although `sops` sets them on the other side or for another stack.
-fn plain_values_of_sops(
-    sides: &OldAndNew<EvaluatedSide>,
-    keys: &EncryptedKeys,
-) -> OldAndNew<Vec<Value>> {
-    OldAndNew::from_fn(|side: DiffSide| {
-        let mut values = Vec::new();
+fn plain_values_of_sops(sides: &OldAndNew<EvaluatedSide>, keys: &EncryptedKeys) -> Vec<Value> {
+    let mut values = Vec::new();
+    for side in DiffSide::BOTH {
         for plan in sides[side].plans() {
             add_encrypted_variables(plan, keys, &mut values);
             add_replaced_by_sops(plan, &sides[side.other()].plan, &mut values);
         }
-        values
-    })
+    }
+    values
 }
 
+/// Adds the parts of a plan's variables that have one of the encrypted `keys`.
 fn add_encrypted_variables(plan: &Plan, keys: &EncryptedKeys, found: &mut Vec<Value>) {
-    for item in &plan.items {
-        if let Some(name) = item.address.strip_prefix("var.")
-            && let Ok(value) = &item.value
-        {
-            for (_, leaf) in keys.mark(name, &value.unmark_deep().0).leaves() {
-                if leaf.contains_marks() {
-                    found.push(leaf.clone());
-                }
+    for (name, item) in plan.variables() {
+        let Ok(value) = &item.value else { continue };
+        for (_, leaf) in keys.mark(name, &value.unmark_deep().0).leaves() {
+            if leaf.contains_marks() {
+                found.push(leaf.clone());
             }
         }
     }
@@ -342,16 +347,11 @@ fn add_replaced_by_sops(plan: &Plan, other: &Plan, found: &mut Vec<Value>) {
         if paths.is_empty() {
             continue;
         }
-        let own = plan.items.iter().find(|own| own.address == item.address);
-        let Some(Ok(whole)) = own.map(|own| &own.value) else { continue };
+        let Some(own) = plan.items.iter().find(|own| own.address == item.address) else { continue };
         for path in paths {
-            found.extend(part_at(whole, path).cloned());
+            found.extend(value_at(own, path).cloned());
         }
     }
-}
-
-fn part_at<'v>(whole: &'v Value, path: &[Step]) -> Option<&'v Value> {
-    path.iter().try_fold(whole, |value, step| value.step(*step))
 }
 
 /// Lists the numbers in the values that the code of a side declares sensitive.

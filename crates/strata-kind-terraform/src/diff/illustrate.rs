@@ -1,12 +1,11 @@
-//! Gives values to the doubts of a comparison, because "may differ" says less than git.
+//! Gives values to the doubts of a comparison, because a bare "may differ" tells the reader less than `git diff` does.
 //!
 //! In a plan, a value that is known only after apply is a *placeholder*, which only names the addresses that it
 //! depends on. A [sketch](strata_terraform::Purpose::Sketch) is another evaluation that keeps the known parts around a
 //! *stand-in*, as in `${aws_s3_bucket.logs.arn}/*`.
 //!
-//! So a doubt shows the sketch of each side. Where the sketches are equal or fail, a statement with other code shows
-//! that code. An unknown value that both sides have is only a symbol: if the text around it differs, the change is
-//! certain.
+//! A doubt shows the sketch of each side. Where the sketches are equal or fail, it shows the code that differs.
+//! If only the text around the same stand-ins differs, as in `${x.arn}/a` and `${x.arn}/b`, the change is certain.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -19,7 +18,7 @@ use strata_terraform::{Item, exact_numbers};
 use strata_value::opaque::addresses_in_placeholder;
 use strata_value::{Marks, Path, Step, Value};
 
-use super::addresses::{ShownPaths, by_address, path_in};
+use super::addresses::{ShownPaths, by_address, path_in, value_at};
 use super::compare::{CodeDoubt, StackComparer, StackDifferences};
 use super::known_text;
 use super::side::EvaluatedSide;
@@ -91,21 +90,13 @@ fn has_placeholder(change: &Change) -> bool {
 /// Whether a placeholder in the new value names several addresses, which says little.
 fn has_many_causes(change: &Change) -> bool {
     let Some(value) = change.edit.new.value() else { return false };
-    for (_, leaf) in value.leaves() {
-        if let Some(addresses) = leaf.as_str().and_then(addresses_in_placeholder)
-            && addresses.len() > 1
-        {
-            return true;
-        }
-    }
-    false
+    let strings = value.leaves().filter_map(|(_, leaf)| leaf.as_str());
+    strings.filter_map(addresses_in_placeholder).any(|addresses| addresses.len() > 1)
 }
 
 fn says_what_changes(change: &Change) -> bool {
-    if is_bare_doubt(change) {
-        return false;
-    }
-    !(has_placeholder(change) && has_many_causes(change))
+    let is_vague = is_bare_doubt(change) || (has_placeholder(change) && has_many_causes(change));
+    !is_vague
 }
 
 /// Yields the old value and the new one, if they are strings.
@@ -150,7 +141,7 @@ struct SketchedItem<'i> {
 /// The sketches of one part of an item's value.
 struct SketchedPart<'i> {
     steps: &'i [Step],
-    /// They have no marks.
+    /// The sketch of each side, without marks.
     values: OldAndNew<Value>,
     /// Whether the value has a secret on some side.
     is_secret: bool,
@@ -197,7 +188,7 @@ fn compare_sketches(sides: &OldAndNew<EvaluatedSide>, comparer: &StackComparer<'
     let mut changes = Vec::new();
     for new in &sides.new.plan.items {
         let address = new.address.as_str();
-        if !(comparer.is_wanted)(address) {
+        if !comparer.request.wants(address) {
             continue;
         }
         let Some(&old) = old_items.get(address) else { continue };
@@ -222,8 +213,7 @@ fn compare_sketches(sides: &OldAndNew<EvaluatedSide>, comparer: &StackComparer<'
                 continue;
             }
             let marks = if part.is_secret { Marks::SENSITIVE } else { Marks::NONE };
-            let states =
-                part.values.as_ref().map(|it| State::Value(exact_numbers(it).marked(marks)));
+            let states = part.values.map(|value| State::Value(exact_numbers(&value).marked(marks)));
             let mut differences = doubts_between(new, part.steps, &states, comparer);
             if is_certain {
                 for change in &mut differences {
@@ -254,12 +244,12 @@ impl<'i> SketchedItem<'i> {
 
     /// Whether a part changes whatever its unknown values are.
     ///
-    /// Each of those must show in the text, and choose nothing. Otherwise the sketch may have taken a wrong branch.
+    /// Each unknown value must appear as a stand-in, and decide no condition. Otherwise the sketch may have taken a wrong branch.
     fn differs_in_known_text(&self, part: &SketchedPart<'_>) -> bool {
         let texts = OldAndNew::from_fn(|side| {
             let causes = names_of_causes(self.planned[side], part.steps)?;
             let text = SketchedText::of(&part.values[side], &causes.concat());
-            let is_shown = |name: &String| text.stand_ins.iter().any(|it| it.starts_with(name));
+            let is_shown = |name: &String| text.stand_ins.iter().any(|own| own.starts_with(name));
             causes.iter().all(|names| names.iter().any(is_shown)).then_some(text)
         });
         let OldAndNew { old: Some(old), new: Some(new) } = texts else { return false };
@@ -286,7 +276,7 @@ impl<'i> SketchedItem<'i> {
 
 /// Lists the [names](Item::names_of) of each cause of the unknown values at or below a path.
 ///
-/// Returns `None` if a sketch cannot show what they do.
+/// Returns `None` if a sketch may be wrong there: a value has no known cause, or depends on a condition.
 fn names_of_causes(item: &Item, outer: &[Step]) -> Option<Vec<Vec<String>>> {
     // The instance itself may not exist.
     if item.address.contains("[*]") {
@@ -382,11 +372,6 @@ fn doubts_between(
         change.edit.doubt = Some(PARTLY_UNKNOWN.to_owned());
     }
     changes
-}
-
-pub(super) fn value_at<'i>(item: &'i Item, steps: &[Step]) -> Option<&'i Value> {
-    let path: Path = steps.iter().copied().collect();
-    path.get(item.value.as_ref().ok()?)
 }
 
 /// Shows the old code and the new code as the values of a doubt, if both sides have some.

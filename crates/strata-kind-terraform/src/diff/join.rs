@@ -1,6 +1,7 @@
 //! Joins the differences of many Terraform stacks into one diff.
 //!
-//! Each stack takes the place of a host. Its variables and locals are the keys, and its plan is the catalog.
+//! A [`Diff`] is about hosts with keys and a catalog. Here, each stack is a host, its variables and locals are the keys,
+//! and its plan is the catalog.
 
 use std::sync::Arc;
 

@@ -26,7 +26,7 @@ struct SketchedInstances<'s> {
     unknown: BTreeSet<&'s str>,
 }
 
-/// Adds these instances for each block whose `for_each` is in doubt.
+/// Adds the instances that come or go, for each block that has a change in its unknown `for_each`.
 pub(super) fn add_instances(
     changes: &mut Vec<Change>,
     sides: &OldAndNew<EvaluatedSide>,
@@ -108,20 +108,17 @@ impl<'s> SketchedInstances<'s> {
         let mut instances = Self::default();
         for Item { address, .. } in sketch {
             let Some(rest) = address.strip_prefix(&start) else { continue };
-            // The items of a local module have more after the key.
-            let mut end = address.len();
-            for (position, found) in rest.match_indices("\"]") {
-                if !rest[..position].ends_with('\\') {
-                    end = start.len() + position + found.len();
-                    break;
-                }
-            }
-            let all = if has_stand_in(&address[..end]) {
-                &mut instances.unknown
-            } else {
-                &mut instances.known
+            // Cut the address after the first `"]` that is not escaped. The items of a local module have more there.
+            let mut ends = rest.match_indices("\"]").map(|(position, _)| position);
+            let instance = match ends.find(|&end| !rest[..end].ends_with('\\')) {
+                Some(end) => &address[..start.len() + end + "\"]".len()],
+                None => address,
             };
-            all.insert(&address[..end]);
+            if has_stand_in(instance) {
+                instances.unknown.insert(instance);
+            } else {
+                instances.known.insert(instance);
+            }
         }
         instances
     }

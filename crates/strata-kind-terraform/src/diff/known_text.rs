@@ -14,8 +14,8 @@ use strata_terraform::{Item, Source, placeholder};
 use strata_value::opaque::addresses_in_placeholder;
 use strata_value::{Path, Step, Value};
 
-use super::addresses::{by_address, path_in};
-use super::illustrate::{is_literal_or_reference, value_at};
+use super::addresses::{by_address, path_in, value_at};
+use super::illustrate::is_literal_or_reference;
 use super::side::EvaluatedSide;
 
 /// Replaces the placeholders in the values of the changes with their sketches, where those say more.
@@ -26,11 +26,12 @@ pub(super) fn add(changes: &mut [Change], sides: &OldAndNew<EvaluatedSide>) {
         for Change { edit, .. } in &mut *changes {
             let Edit { key, path, kind, role, fate, old, new, .. } = edit;
             let state = if side == DiffSide::Old { old } else { new };
+            let State::Value(value) = state else { continue };
             // A changed string has its own sketch, and a destroyed resource shows no values.
-            let is_shown = *kind != Kind::Changed && (*kind != Kind::Removed || fate.is_none());
-            let (State::Value(value), true) = (state, is_shown && *role != Role::Repeated) else {
+            let is_resource_gone = *kind == Kind::Removed && fate.is_some();
+            if *kind == Kind::Changed || is_resource_gone || *role == Role::Repeated {
                 continue;
-            };
+            }
             let Ok(with_text) = value.replace_leaves::<Infallible>(&mut |inner, leaf| {
                 if leaf.as_str().and_then(addresses_in_placeholder).is_none() {
                     return Ok(None);
@@ -51,9 +52,10 @@ pub(super) fn add(changes: &mut [Change], sides: &OldAndNew<EvaluatedSide>) {
     }
 }
 
-/// Lists the paths in an item that a placeholder may stand for. It is at `inner` in the value of a change at `path`.
+/// Finds the paths in an item's value that the placeholder `leaf` may come from.
 ///
-/// The change of a list does not say which position its member has, so there may be several.
+/// The change is at `path`, and the placeholder is at `inner` in the value of that change. The change of a list does
+/// not say which position its member has. In that case, each unknown value with this origin and placeholder counts.
 fn paths_of<'i>(leaf: &Value, inner: &Path, path: &str, item: &'i Item) -> Vec<&'i [Step]> {
     let mut alike = Vec::new();
     for steps in item.unknown_paths() {
@@ -74,7 +76,8 @@ fn paths_of<'i>(leaf: &Value, inner: &Path, path: &str, item: &'i Item) -> Vec<&
 fn text_at<'s>(paths: &[&[Step]], item: &Item, sketch: &'s Item) -> Option<&'s str> {
     let text = value_at(sketch, paths.first()?)?.as_str()?;
     for steps in paths {
-        // A sketch may take the wrong branch of a condition. But code hardly tests the one attribute that it shows.
+        // A sketch may take the wrong branch of an unknown condition. But if the only unknown value is an attribute,
+        // such as an ARN, the code most likely inserts it into the text and does not test it.
         let has_one_attribute =
             matches!(item.causes(steps), [only] if only.source != Source::Variable);
         let may_be_wrong = item.has_condition_behind(steps) && !has_one_attribute;

@@ -46,8 +46,10 @@ mod unseen;
 mod verdicts;
 mod wrappers;
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::OldAndNew;
+use strata_site::State;
+use strata_site::diff::Change;
 
 /// The code of a note that says what a result rests on.
 pub(crate) const ASSUMED: &str = "diff-assumed";
@@ -57,4 +59,10 @@ pub(crate) fn both_ok<T>(
     results: OldAndNew<Result<T, Diagnostics>>,
 ) -> Result<OldAndNew<T>, Diagnostics> {
     Ok(OldAndNew { old: results.old?, new: results.new? })
+}
+
+/// Returns the change that shows a new error at an address.
+fn new_error(address: &str, error: Diagnostic, sources: &SourceMap) -> Vec<Change> {
+    let states = OldAndNew { old: &State::Missing, new: &State::failed(&error.into(), sources) };
+    Change::between(address, states, OldAndNew::same(sources))
 }

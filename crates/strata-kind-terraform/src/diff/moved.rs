@@ -5,20 +5,19 @@
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use strata_files::{DiffSide, OldAndNew, path};
 use strata_repository::Sides;
-use strata_site::State;
 use strata_site::diff::{Change, WHOLE_HOST};
+use strata_site::{State, parallel};
 use strata_terraform::boundary::{Likeness, StateAddress};
 use strata_terraform::stacks::{Listing, StackDefinition, Survey};
 use strata_value::Value;
 
-use super::boundaries::{Boundaries, StackBoundary};
+use super::boundaries::Boundaries;
 use super::changed::ChangedPaths;
-use super::pair::DiffContext;
 use super::paths::last_name;
+use super::revisions::DiffContext;
 use crate::stacks::FoundStacks;
 
 /// A stack that the change touches, and that no stack of the other revision has claimed yet.
@@ -61,11 +60,9 @@ pub(super) fn follow_moves(
 
     let taken: BTreeSet<_> = new_names.values().collect();
     // The old revision may only seem to have a stack of the new name, because the site file lists it.
-    found
-        .old
-        .stacks
-        .retain(|stack| !taken.contains(&stack.name) || boundaries.exists(DiffSide::Old, stack));
-    for stack in &mut found.old.stacks {
+    let old = &mut found.old.stacks;
+    old.retain(|stack| !taken.contains(&stack.name) || boundaries.exists(DiffSide::Old, stack));
+    for stack in old {
         if let Some(name) = new_names.get(&stack.name) {
             stack.name.clone_from(name);
         } else if taken.contains(&stack.name) {
@@ -75,6 +72,7 @@ pub(super) fn follow_moves(
     new_names.into_values().collect()
 }
 
+/// Lists the stacks of one side that may have moved: their definitions or their files differ on the other side.
 fn candidates<'c>(
     found: &'c OldAndNew<FoundStacks>,
     side: DiffSide,
@@ -82,10 +80,8 @@ fn candidates<'c>(
     changed: &ChangedPaths<'_>,
     boundaries: &Boundaries<'_>,
 ) -> Vec<Candidate<'c>> {
-    let mut others = BTreeMap::new();
-    for stack in &found[side.other()].stacks {
-        others.insert(stack.name.as_str(), stack);
-    }
+    let others = found[side.other()].stacks.iter();
+    let others: BTreeMap<_, _> = others.map(|stack| (stack.name.as_str(), stack)).collect();
     let mut touched = Vec::new();
     for stack in &found[side].stacks {
         let is_touched = others.get(stack.name.as_str()) != Some(&stack)
@@ -94,26 +90,22 @@ fn candidates<'c>(
             touched.push(stack);
         }
     }
-    // This fills the cache on all cores.
-    boundaries.of_all(side, &touched);
+    let states = parallel::map_deep(&touched, |stack| state_of(stack, side, boundaries));
 
     let mut candidates = Vec::new();
-    for stack in touched {
+    for (stack, state) in touched.into_iter().zip(states) {
         let namesake = others.get(stack.name.as_str());
-        candidates.push(Candidate {
-            stack,
-            state: state_of(boundaries.get(side, stack)),
-            has_namesake: namesake.is_some_and(|other| boundaries.exists(side.other(), other)),
-        });
+        let has_namesake = namesake.is_some_and(|other| boundaries.exists(side.other(), other));
+        candidates.push(Candidate { stack, state, has_namesake });
     }
     candidates
 }
 
-fn state_of(boundary: Option<Arc<StackBoundary>>) -> StateAddress {
-    boundary.map_or_default(|boundary| boundary.state.clone())
+fn state_of(stack: &StackDefinition, side: DiffSide, boundaries: &Boundaries<'_>) -> StateAddress {
+    boundaries.get(side, stack).map_or_default(|boundary| boundary.state.clone())
 }
 
-/// Removes each old and new stack that fit only each other. Returns the new name for each old one.
+/// Removes each pair of an old and a new stack that fit each other, and no third. Returns the new name for each old name.
 fn take_pairs(
     open: &mut OldAndNew<Vec<Candidate<'_>>>,
     fits: impl Fn(&Candidate<'_>, &Candidate<'_>) -> bool,
@@ -133,6 +125,7 @@ fn take_pairs(
     new_names
 }
 
+/// Whether two backends are known to differ. Local states inside their modules move with them, so they are not.
 fn has_other_state(old: &Candidate<'_>, new: &Candidate<'_>) -> bool {
     let moves_with_directory = old.state.is_in_module() && new.state.is_in_module();
     !moves_with_directory && old.state.likeness(&new.state) == Likeness::Different
@@ -186,8 +179,7 @@ pub(super) fn changes_of_move(
         let directories = stacks.map(|stack| State::Value(Value::text(&stack.directory)));
         let sources = OldAndNew::same(&**context.sources);
         changes = Change::between("directory", directories.as_ref(), sources);
-        let states =
-            OldAndNew::from_fn(|side| state_of(context.boundaries.get(side, stacks[side])));
+        let states = OldAndNew::from_fn(|side| state_of(stacks[side], side, context.boundaries));
         if states.old.likeness(&states.new) == Likeness::Same {
             return changes;
         }

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use strata_site::State;
-use strata_site::diff::{Change, DoubtSource, Kind, Ledger, WHOLE_HOST};
+use strata_site::diff::{Change, DoubtSource, Kind, WHOLE_HOST};
 use strata_site::secrets::SecretTexts;
 
 use super::verdicts::FileVerdicts;
@@ -67,16 +67,13 @@ impl StackOutcome {
         if self.has_unread_code && !self.known_outputs.contains(&address) {
             return self.needs_plan();
         }
-        for change in &self.changes.planned {
+        self.changes.planned.iter().any(|change| {
             let key = change.edit.key.as_str();
             // These two keys stand for the unread code, on which any output may depend.
             let changes_unread_code =
                 self.has_unread_code && matches!(key, "inputs" | "terragrunt");
-            if changes_unread_code || key == WHOLE_HOST || key == address {
-                return true;
-            }
-        }
-        false
+            changes_unread_code || key == WHOLE_HOST || key == address
+        })
     }
 
     /// Whether any output may change.
@@ -97,11 +94,5 @@ impl StackOutcome {
                 edit.doubt = Some("the stack is a guess, and fails on both sides".to_owned());
             }
         }
-    }
-
-    /// Enters the verdicts on files in the ledger, and returns the changes.
-    pub(super) fn enter(self, ledger: &mut Ledger<'_>) -> StackChanges {
-        self.verdicts.enter(ledger);
-        self.changes
     }
 }

@@ -6,53 +6,31 @@
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::path::Path;
-use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap, first_of};
 use strata_files::path::{self, PathExt as _, below};
 use strata_files::{Contents, DiffSide, Files, OldAndNew};
-use strata_repository::Sides;
 use strata_site::State;
-use strata_site::diff::{Change, Diff, DiffPaths, Evidence, Kind, Role, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Evidence, Kind, Role, WHOLE_HOST};
 use strata_site::secrets::SecretTexts;
 use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_terraform::{Footprint, is_same_code, locked_versions};
 use strata_value::Value;
 
-use super::account::{FileAccount, FoundChanges, StackPaths};
-use super::boundaries::Boundaries;
+use super::account::{FileAccount, FoundChanges};
 use super::changed::Way;
 use super::compare::{StackComparer, StackDifferences};
-use super::hiding::{self, SecretInputs};
 use super::moved::changes_of_move;
 use super::outcome::StackOutcome;
 use super::paths::{LOCK_FILE, aliases, has_extension, is_terraform_file};
 use super::plan::LoadRecipe;
+use super::revisions::DiffContext;
 use super::side::{EvaluatedSide, SideRecipe, all_items, all_units, has_unread_code};
 use super::unseen::may_read_unseen;
 use super::verdicts::FileVerdicts;
+use super::{both_ok, gaps, hiding};
 use crate::StackChanges;
-use crate::diff::gaps;
 use crate::fetched::ModuleNotes;
-use crate::stacks::StackSite;
-
-/// The data that all stacks of one comparison share.
-pub(super) struct DiffContext<'r> {
-    pub site: &'r StackSite,
-    pub revisions: &'r Sides,
-    pub checkouts: &'r OldAndNew<Checkout>,
-    pub boundaries: &'r Boundaries<'r>,
-    /// The names of the stacks that had another name in the old revision.
-    pub moved_stacks: BTreeSet<String>,
-    pub stack_paths: StackPaths,
-    /// The stacks of the new revision.
-    pub new_stacks: &'r [StackDefinition],
-    /// Says whether the user asks for an address.
-    pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
-    pub paths: DiffPaths<'r>,
-    pub secret_inputs: &'r SecretInputs<'r>,
-    pub sources: &'r Arc<SourceMap>,
-}
 
 impl DiffContext<'_> {
     /// Whether a changed file is HCL, and has the same code in both revisions.
@@ -79,23 +57,25 @@ pub(super) struct StackPair<'p> {
 impl StackPair<'_> {
     pub(super) fn evaluate(
         &self,
-        recipes: impl FnOnce() -> OldAndNew<super::side::SideRecipe>,
+        recipes: impl FnOnce() -> OldAndNew<SideRecipe>,
     ) -> OldAndNew<Result<EvaluatedSide, Diagnostics>> {
         let context = self.context;
         EvaluatedSide::evaluate_both(recipes, Some(context.revisions), &context.site.settings)
     }
 
+    /// Evaluates and compares the stack. `way` says how the change may reach it.
     pub(super) fn compare(&self, way: Way) -> StackOutcome {
+        // Making a recipe already evaluates a unit, so it must happen inside `evaluate_reached`, which follows secrets.
         let mut exists = OldAndNew::default();
         let recipes = || {
-            let recipes = self.recipes();
+            let recipes = self.recipes(self.stacks);
             exists = recipes.as_ref().map(Option::is_some);
             recipes
         };
-        let failed = |errors: &Diagnostics| State::failed(errors, self.context.sources);
-        let settings = &self.context.site.settings;
-        let revisions = Some(self.context.revisions);
-        let evaluated = EvaluatedSide::evaluate_reached(recipes, revisions, settings, way);
+        let DiffContext { site, revisions, sources, .. } = self.context;
+        let failed = |errors: &Diagnostics| State::failed(errors, sources);
+        let evaluated =
+            EvaluatedSide::evaluate_reached(recipes, Some(revisions), &site.settings, way);
         let sides = match (evaluated.old, evaluated.new) {
             (Ok(_), Ok(_)) if exists.old && !exists.new => {
                 return StackOutcome::of_whole_stack(Kind::Removed, State::Missing, State::Missing);
@@ -118,25 +98,25 @@ impl StackPair<'_> {
                 return outcome;
             }
             (Err(_), Err(errors)) => {
-                if let Some(outcome) = self.outcome_if_unreached() {
-                    return outcome;
-                }
-                let mut outcome = StackOutcome::default();
-                let sources = self.context.sources;
-                let doubt = doubt_about_failure("it loads on neither side", &errors, sources);
-                outcome.changes.planned.push(doubt);
-                return outcome;
+                return self.outcome_if_unreached().unwrap_or_else(|| {
+                    let mut outcome = StackOutcome::default();
+                    let summary = "it loads on neither side";
+                    outcome.changes.planned.push(doubt_about_failure(summary, &errors, sources));
+                    outcome
+                });
             }
         };
-        let mut outcome = self.compare_sides(&sides, exists);
+        let mut outcome = self.compare_sides(&sides);
         if exists.old {
             outcome.changes.planned.splice(..0, self.changes_of_move());
+        } else if exists.new {
+            show_as_new_stack(&mut outcome.changes, &sides.new);
         }
         if self.stacks.old.is_none() {
             outcome.has_failed_before = self.would_have_failed(&outcome);
         }
         if !outcome.needs_plan() {
-            self.add_other_environments(&mut outcome, &sides, exists);
+            self.add_other_environments(&mut outcome, &sides);
             self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
         }
         if sides.new.lacks_blocks {
@@ -163,35 +143,29 @@ impl StackPair<'_> {
             return false;
         }
         let stacks = OldAndNew { old: self.stacks.new, new: None };
-        let recipes = || StackPair { context: self.context, stacks }.recipes();
-        let sides = self.evaluate(recipes);
-        sides.old.is_ok_and(|old| has_error(&old))
+        self.evaluate(|| self.recipes(stacks)).old.is_ok_and(|old| has_error(&old))
     }
 
-    /// Lists the values that the stack uses as secrets. One that does not load on both sides has those of the other.
+    /// Lists the values that the stack uses as secrets. If only one side loads, it lists the secrets of that side.
     pub(super) fn secrets(&self) -> SecretTexts {
-        let context = self.context;
-        let of = |stacks| {
-            let recipes = || StackPair { context, stacks }.recipes();
-            let sides = self.evaluate(recipes);
-            let sides = OldAndNew { old: sides.old.ok()?, new: sides.new.ok()? };
-            Some(hiding::secrets_of(&sides, &context.site.settings, context.secret_inputs))
-        };
+        let DiffContext { site, secret_inputs, .. } = self.context;
         let OldAndNew { old, new } = self.stacks;
-        of(self.stacks)
-            .or_else(|| of(OldAndNew { old, new: None }))
-            .or_else(|| of(OldAndNew { old: None, new }))
-            .unwrap_or_default()
+        for stacks in [self.stacks, OldAndNew { old, new: None }, OldAndNew { old: None, new }] {
+            if let Ok(sides) = both_ok(self.evaluate(|| self.recipes(stacks))) {
+                return hiding::secrets_of(&sides, &site.settings, secret_inputs);
+            }
+        }
+        SecretTexts::default()
     }
 
-    /// Passes each address of each side that loads to `is_wanted`, and compares nothing.
+    /// Passes each address of each side that loads to the filter of keys, and compares nothing.
     ///
     /// This lets a caller check that the keys which it asks for exist.
     pub(super) fn offer_addresses(&self) {
-        let sides = self.evaluate(|| self.recipes());
+        let sides = self.evaluate(|| self.recipes(self.stacks));
         for side in sides.into_iter().flatten() {
             for item in &side.plan.items {
-                (self.context.is_wanted)(&item.address);
+                self.context.request.wants(&item.address);
             }
         }
     }
@@ -199,27 +173,19 @@ impl StackPair<'_> {
     /// Compares a unit again without the defaults of `get_env`, and adds the differences as doubts.
     ///
     /// Such a default is an assumption. With another value, the unit may take a branch that has changed.
-    fn add_other_environments(
-        &self,
-        outcome: &mut StackOutcome,
-        sides: &OldAndNew<EvaluatedSide>,
-        exists: OldAndNew<bool>,
-    ) {
+    fn add_other_environments(&self, outcome: &mut StackOutcome, sides: &OldAndNew<EvaluatedSide>) {
         let Some(other_sides) = EvaluatedSide::in_any_environment(sides, self.context.revisions)
         else {
             return;
         };
-        let mut assumed = BTreeSet::new();
-        for unit in all_units(sides) {
-            assumed.extend(&unit.assumed);
-        }
+        let assumed: BTreeSet<_> = all_units(sides).flat_map(|unit| &unit.assumed).collect();
         let names = first_of(assumed);
         let reason = format!("it depends on {names}; give the stack an `env` in `strata.toml`");
-        let OldAndNew { old: Ok(old), new: Ok(new) } = other_sides else {
+        let Ok(other_sides) = both_ok(other_sides) else {
             outcome.add_doubt(&reason);
             return;
         };
-        let other = self.compare_sides(&OldAndNew { old, new }, exists);
+        let other = self.compare_sides(&other_sides);
         outcome.verdicts.files.extend(other.verdicts.files);
         for mut change in other.changes.planned {
             if change.edit.key != WHOLE_HOST {
@@ -230,12 +196,8 @@ impl StackPair<'_> {
         }
     }
 
-    /// Compares two sides that have loaded. `exists` says which revisions have the stack.
-    pub(super) fn compare_sides(
-        &self,
-        sides: &OldAndNew<EvaluatedSide>,
-        exists: OldAndNew<bool>,
-    ) -> StackOutcome {
+    /// Compares two sides that have loaded.
+    pub(super) fn compare_sides(&self, sides: &OldAndNew<EvaluatedSide>) -> StackOutcome {
         let context = self.context;
         let (changes, verdicts) = self.changes_and_verdicts(sides);
 
@@ -251,27 +213,25 @@ impl StackPair<'_> {
         if verdicts.has_compared_only_variable_files() {
             name_single_cause(&mut changes);
         }
-        changes.is_partial = !context.paths.is_empty()
-            || all_items(sides).any(|item| !(context.is_wanted)(&item.address));
-        if exists.new && !exists.old {
-            show_as_new_stack(&mut changes, &sides.new);
-        }
+        changes.is_partial = !context.request.paths.is_empty()
+            || all_items(sides).any(|item| !context.request.wants(&item.address));
 
-        let has_unread_code = has_unread_code(sides);
         let mut outcome = StackOutcome {
             changes,
             module_notes: ModuleNotes::of(sides),
             verdicts,
-            has_unread_code,
+            has_unread_code: has_unread_code(sides),
             has_failed_before: has_error(&sides.old),
-            files_of_twins: BTreeSet::new(),
             secrets,
-            known_outputs: if has_unread_code {
-                output_addresses(&sides.new)
-            } else {
-                BTreeSet::new()
-            },
+            ..StackOutcome::default()
         };
+        if outcome.has_unread_code {
+            for item in &sides.new.plan.items {
+                if item.address.starts_with("output.") {
+                    outcome.known_outputs.insert(item.address.clone());
+                }
+            }
+        }
         self.doubt_unseen_changes(&mut outcome, sides);
         outcome
     }
@@ -281,16 +241,10 @@ impl StackPair<'_> {
         &self,
         sides: &OldAndNew<EvaluatedSide>,
     ) -> (Vec<Change>, FileVerdicts) {
-        let DiffContext { revisions, sources, stack_paths, .. } = self.context;
-        let account = FileAccount::new(sides, revisions).among(stack_paths);
-        let changed_reads = account.changed_reads();
-        let comparer = StackComparer {
-            changed_reads: Some(&changed_reads),
-            is_wanted: self.context.is_wanted,
-            paths: self.context.paths,
-            sources,
-            has_site: true,
-        };
+        let DiffContext { request, revisions, sources, stack_paths, .. } = self.context;
+        let account = FileAccount::new(sides, revisions, Some(stack_paths));
+        let changed_reads = Some(&account.changed_reads());
+        let comparer = StackComparer { changed_reads, request, sources, has_site: true };
         let StackDifferences { mut changes, fallback, failing, .. } = comparer.compare(sides);
         if has_unread_code(sides) {
             // The item `inputs` shows the same changes.
@@ -351,13 +305,12 @@ impl StackPair<'_> {
         aliases.iter().any(|alias| may_read_unseen(&unit.unseen, &alias.slashed(), &changes.root))
     }
 
-    fn recipes(&self) -> OldAndNew<SideRecipe> {
-        OldAndNew::from_fn(|side| self.recipe(side))
+    fn recipes(&self, stacks: OldAndNew<Option<&StackDefinition>>) -> OldAndNew<SideRecipe> {
+        OldAndNew::from_fn(|side| self.recipe(stacks[side]?, side))
     }
 
     /// Returns the recipe of one side, or `None` if that side lacks the stack.
-    fn recipe(&self, side: DiffSide) -> SideRecipe {
-        let stack = self.stacks[side]?;
+    fn recipe(&self, stack: &StackDefinition, side: DiffSide) -> SideRecipe {
         let checkout = &self.context.checkouts[side];
         if !checkout.has(stack) {
             return None;
@@ -424,7 +377,8 @@ fn as_planned(mut change: Change) -> Change {
 
 /// Returns a doubt about the whole stack, with the message and the place of the first error.
 fn doubt_about_failure(summary: &str, errors: &Diagnostics, sources: &SourceMap) -> Change {
-    let reason = format!("{summary}: {}", first_message(errors));
+    let message = errors.iter().next().map_or("", |error| &error.message);
+    let reason = format!("{summary}: {message}");
     let location = State::failed(errors, sources).error().and_then(|error| error.location.clone());
     Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location)
 }
@@ -433,35 +387,16 @@ fn has_error(side: &EvaluatedSide) -> bool {
     side.plan.items.iter().any(|item| item.value.is_err())
 }
 
-fn first_message(errors: &Diagnostics) -> &str {
-    match errors.iter().next() {
-        Some(error) => &error.message,
-        None => "",
-    }
-}
-
-fn output_addresses(side: &EvaluatedSide) -> BTreeSet<String> {
-    let mut addresses = BTreeSet::new();
-    for item in &side.plan.items {
-        if item.address.starts_with("output.") {
-            addresses.insert(item.address.clone());
-        }
-    }
-    addresses
-}
-
 /// Separates the planned changes from the inputs, and keeps each error only once.
 fn separate_inputs(diff: Diff) -> StackChanges {
     let mut changes = StackChanges::default();
-    for group in diff.groups {
-        for change in group.changes {
-            let repeats_error = change.edit.kind == Kind::Fails
-                && changes.planned.iter().any(|earlier| earlier.edit.new == change.edit.new);
-            if is_input(&change) {
-                changes.inputs.push(change);
-            } else if !repeats_error {
-                changes.planned.push(change);
-            }
+    for change in diff.groups.into_iter().flat_map(|group| group.changes) {
+        let repeats_error = change.edit.kind == Kind::Fails
+            && changes.planned.iter().any(|earlier| earlier.edit.new == change.edit.new);
+        if is_input(&change) {
+            changes.inputs.push(change);
+        } else if !repeats_error {
+            changes.planned.push(change);
         }
     }
     changes
@@ -471,9 +406,8 @@ fn separate_inputs(diff: Diff) -> StackChanges {
 fn tidy(changes: &mut StackChanges) {
     changes.planned.retain(|change| !is_repeated_setting(change));
     // These blocks come last, because people remove them once they have had their effect.
-    changes
-        .planned
-        .sort_by_key(|change| matches!(&*change.edit.key, "import" | "moved" | "removed"));
+    let is_one_off = |change: &Change| matches!(&*change.edit.key, "import" | "moved" | "removed");
+    changes.planned.sort_by_key(is_one_off);
     // A local only passes a change on, so it is worth showing only if the planned changes say nothing definite.
     if changes.planned.iter().any(is_certain_or_has_value) {
         changes.inputs.retain(|change| change.edit.key.starts_with("var."));
@@ -483,7 +417,10 @@ fn tidy(changes: &mut StackChanges) {
 /// Writes `(repository)` for the absolute path of the checkout, which is long and differs on each machine.
 fn shorten_paths(state: &mut State, top: &str) {
     // A path as short as `/app` may as well be one in a container.
-    let (State::Value(value), true) = (state, top.matches('/').count() > 1) else { return };
+    if top.matches('/').count() <= 1 {
+        return;
+    }
+    let State::Value(value) = state else { return };
     let start = format!("{top}/");
     let Ok(shortened) = value.replace_leaves::<Infallible>(&mut |_, leaf| {
         let text = match leaf.as_str() {

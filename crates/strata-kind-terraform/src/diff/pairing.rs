@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{DiffSide, OldAndNew};
 use strata_repository::{Select, Settings, Sides};
+use strata_site::parallel;
 use strata_terraform::Footprint;
 use strata_terraform::stacks::{
     ATLANTIS_FILE, Listing, Reach, Repository, StackDefinition, Survey,
@@ -18,15 +19,23 @@ use super::{ASSUMED, both_ok};
 use crate::host_of_stack;
 use crate::stacks::{FoundStacks, StackSite};
 
-/// The definitions that the two revisions have for one name.
-#[derive(Clone, Copy)]
+/// One stack in two revisions, with what the surveys know about it.
 pub(super) struct PairedStack<'p> {
     pub name: &'p str,
+    /// The definition in each revision. At least one revision has one.
     pub stacks: OldAndNew<Option<&'p StackDefinition>>,
+    /// The paths that each definition can read.
+    pub reach: OldAndNew<Option<Reach>>,
+    /// What Terragrunt has read for the stack, if it is a unit in the new revision.
+    pub footprint: Option<Footprint>,
 }
 
-/// The paths that one stack can read, on each side that has the stack.
-pub(super) type ReachBySide = OldAndNew<Option<Reach>>;
+impl PairedStack<'_> {
+    /// Whether the new code may have a `terraform_remote_state`.
+    pub(super) fn reads_states(&self) -> bool {
+        self.reach.new.as_ref().is_some_and(|reach| reach.reads_states)
+    }
+}
 
 impl StackSite {
     /// Finds the stacks of each revision.
@@ -36,9 +45,8 @@ impl StackSite {
         surveys: &OldAndNew<Survey<'_>>,
         changed: &ChangedPaths<'_>,
     ) -> Result<OldAndNew<FoundStacks>, Diagnostics> {
-        let old = self.stacks_in(sides.settings.old.as_ref(), &surveys.old);
-        let new = self.stacks_in(sides.settings.new.as_ref(), &surveys.new);
-        let mut found = both_ok(OldAndNew { old, new })?;
+        let find = |side| self.stacks_in(sides.settings[side].as_ref(), &surveys[side]);
+        let mut found = both_ok(OldAndNew::from_fn(find))?;
         // An edit of `atlantis.yaml` may really add or remove a stack.
         if found.new.is_guessed && !changed.contains(ATLANTIS_FILE) {
             align_guesses(&mut found, surveys, &sides.files(), &self.repository);
@@ -79,7 +87,7 @@ impl StackSite {
             let is_changed_root = changed.has_file_in(directory)
                 && survey.has_backend(directory)
                 && self.is_in_scope(directory);
-            // A run of Terragrunt beside shared settings leaves a generated backend there.
+            // In a directory with settings that units share, the backend is only a leftover of a run of Terragrunt.
             if !is_changed_root || survey.has_shared_file(directory) {
                 continue;
             }
@@ -90,8 +98,7 @@ impl StackSite {
                 missing.push(stack);
             }
         }
-        let is_name_taken = |name: &str| known.iter().any(|stack| stack.name == name);
-        missing.retain(|stack| !is_name_taken(&stack.name));
+        missing.retain(|stack| known.iter().all(|other| other.name != stack.name));
 
         found.old.stacks.extend_from_slice(&missing);
         found.new.stacks.extend_from_slice(&missing);
@@ -128,65 +135,46 @@ fn is_changed_and_unlisted(
         return own_files.iter().any(|file| changed.contains(file));
     }
     // The listed stacks cover the code, so only a variable file that none of them gets is missing.
-    for file in &guess.var_files {
-        if changed.contains(file) && !listed.iter().any(|stack| stack.var_files.contains(file)) {
-            return true;
-        }
-    }
-    false
+    let is_listed = |file| listed.iter().any(|stack| stack.var_files.contains(file));
+    guess.var_files.iter().any(|file| changed.contains(file) && !is_listed(file))
 }
 
 /// Pairs the stacks of both revisions, in the natural order of their names.
-pub(super) fn pair_by_name(found: &OldAndNew<FoundStacks>) -> Vec<PairedStack<'_>> {
-    let mut by_name = BTreeMap::new();
+pub(super) fn pair_by_name<'p>(
+    found: &'p OldAndNew<FoundStacks>,
+    surveys: &OldAndNew<Survey<'_>>,
+) -> Vec<PairedStack<'p>> {
+    let mut by_name: BTreeMap<&str, OldAndNew<Option<&StackDefinition>>> = BTreeMap::new();
     for side in DiffSide::BOTH {
         for stack in &found[side].stacks {
-            let name = stack.name.as_str();
-            let paired = by_name.entry(name).or_insert(PairedStack::undefined(name));
-            paired.stacks[side] = Some(stack);
+            by_name.entry(&stack.name).or_default()[side] = Some(stack);
         }
     }
-    let mut all: Vec<_> = by_name.into_values().collect();
-    all.sort_by_cached_key(|paired| strata_repository::hosts::natural_order(paired.name));
-    all
-}
-
-impl<'p> PairedStack<'p> {
-    /// Returns a stack that neither revision defines.
-    const fn undefined(name: &'p str) -> Self {
-        Self { name, stacks: OldAndNew { old: None, new: None } }
-    }
-
-    pub(super) fn reach(&self, surveys: &OldAndNew<Survey<'_>>) -> ReachBySide {
-        OldAndNew::from_fn(|side| Some(surveys[side].reach(self.stacks[side]?)))
-    }
-
-    /// Returns what Terragrunt has read for the stack, if it is a unit on the new side.
-    pub(super) fn new_footprint(&self, new_survey: &Survey<'_>) -> Option<Footprint> {
-        new_survey.footprint(self.stacks.new?)
-    }
-
-    /// Returns the new definition, or else the old one, or else a bare one.
-    pub(super) fn newest(&self) -> StackDefinition {
-        match self.stacks.new.or(self.stacks.old) {
-            Some(stack) => stack.clone(),
-            None => StackDefinition::new(self.name),
-        }
-    }
+    let mut all = Vec::from_iter(by_name);
+    all.sort_by_cached_key(|(name, _)| strata_repository::hosts::natural_order(name));
+    parallel::map_deep(&all, |&(name, stacks)| PairedStack {
+        name,
+        stacks,
+        reach: OldAndNew::from_fn(|side| Some(surveys[side].reach(stacks[side]?))),
+        footprint: stacks.new.and_then(|stack| surveys.new.footprint(stack)),
+    })
 }
 
 /// Returns the stacks that the options select, or all if there are no such options.
 pub(super) fn selected_among<'p>(
-    all: &[PairedStack<'p>],
+    all: &'p [PairedStack<'p>],
     select: &Select,
     repository: &Repository,
     sources: &SourceMap,
-) -> Result<Vec<PairedStack<'p>>, Diagnostics> {
+) -> Result<Vec<&'p PairedStack<'p>>, Diagnostics> {
     if !select.is_given() {
-        return Ok(all.to_vec());
+        return Ok(all.iter().collect());
     }
-    let hosts: Vec<_> =
-        all.iter().map(|paired| host_of_stack(&paired.newest(), repository)).collect();
+    let mut hosts = Vec::new();
+    for PairedStack { stacks, .. } in all {
+        let newest = stacks.new.or(stacks.old).expect("some revision defines the stack");
+        hosts.push(host_of_stack(newest, repository));
+    }
     let positions = select.compile(sources)?.with_noun("stack").of(&hosts, None)?;
-    Ok(positions.into_iter().map(|position| all[position]).collect())
+    Ok(positions.into_iter().map(|position| &all[position]).collect())
 }

@@ -13,14 +13,14 @@ use super::both_ok;
 use super::changed::ChangedPaths;
 use crate::stacks::StackSite;
 
-/// The files of two revisions. Each site surveys all of them, because a module elsewhere may call its own.
+/// The files of two revisions. Each site surveys the whole repository, because any module may call one of the site's.
 pub(super) struct ParsedRevisions {
     pub listings: OldAndNew<Listing>,
-    /// The old cache takes from the new one all that the change leaves alone.
+    /// The caches of parsed modules. The old cache borrows from the new one the modules and units that do not change.
     pub parsed: OldAndNew<Arc<ParsedModules>>,
-    /// The map of the first site that has asked.
+    /// The source map of the site that has parsed the revisions. All locations point into it.
     pub sources: Arc<SourceMap>,
-    /// The judge of that site. The units have followed only its guesses.
+    /// That site's rules for secrets. The cached units have followed only those, so a site with other rules parses again.
     pub secrets: Secrets,
 }
 

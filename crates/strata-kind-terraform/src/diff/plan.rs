@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use strata_diagnostics::Span;
-use strata_diagnostics::{Diagnostics, SourceMap, Work};
+use strata_diagnostics::{Diagnostics, SourceMap, Span, Work};
 use strata_eval::{Functions, Scope};
 use strata_files::{Files, path};
 use strata_repository::real;
@@ -34,7 +33,7 @@ pub(crate) struct LoadRecipe {
     pub revision: Option<Arc<dyn Files>>,
     /// The absolute paths of the git submodules whose files are unknown.
     pub absent_submodules: Vec<String>,
-    /// The absolute path of the repository, if only the revision and not the machine knows what git ignores.
+    /// The absolute path of the repository. If it is set, the `.gitignore` files of the revision say which files are unknown.
     pub top: Option<String>,
     pub inputs: Inputs,
     pub sources: Arc<SourceMap>,
@@ -55,7 +54,7 @@ pub(crate) struct Plan {
     pub directories: BTreeSet<PathBuf>,
     /// The files of code and variables.
     pub loaded: BTreeSet<PathBuf>,
-    /// See [`Module::computed_protections`].
+    /// The resources whose `prevent_destroy` is an expression that is true, with its location.
     pub protected: BTreeMap<String, Span>,
     /// The files and directories that functions have looked at.
     pub looked_at: BTreeSet<PathBuf>,
@@ -71,15 +70,28 @@ pub(crate) struct Plan {
     pub has_encrypted_names: bool,
 }
 
+impl Plan {
+    /// Yields the variables of the root module, each with its name.
+    pub(super) fn variables(&self) -> impl Iterator<Item = (&str, &Item)> {
+        self.items.iter().filter_map(|item| Some((item.address.strip_prefix("var.")?, item)))
+    }
+
+    /// Returns the remote sources from which `terragrunt.stack.hcl` generates the unit, if it does.
+    pub(crate) fn template_calls(&self) -> &[RemoteCall] {
+        let generation = self.unit.as_ref().and_then(|unit| unit.generation.as_ref());
+        generation.map_or(&[], |generation| &generation.calls)
+    }
+}
+
 /// A module that is ready to be evaluated.
 pub(crate) struct LoadedModule {
     pub module: Module,
-    pub host: Arc<PlanHost>,
+    host: Arc<PlanHost>,
     functions: Arc<Functions>,
 }
 
 /// The machine as the functions of a plan see it: it has the files of a revision, and time and chance are unknown.
-pub(crate) struct PlanHost {
+struct PlanHost {
     machine: Arc<dyn Host>,
     revision: Option<Arc<dyn Files>>,
     absent_submodules: Vec<String>,
@@ -111,11 +123,6 @@ impl LoadRecipe {
         }
     }
 
-    /// Makes the files unknown that git ignores in the repository at the absolute path `top`.
-    pub(crate) fn in_repository(self, top: &str) -> Self {
-        Self { top: Some(top.to_owned()), ..self }
-    }
-
     /// Returns the recipe for the variant of its stack that `reopen` makes. The recipe of a single module stays the same.
     pub(super) fn reopened(
         &self,
@@ -141,7 +148,7 @@ impl LoadRecipe {
         loaded.module.remote_calls().to_vec()
     }
 
-    /// Lists the places of the modules that the stack cannot enter.
+    /// Lists the [places](RemoteCall::place) of the modules that the stack cannot enter.
     pub(super) fn unread_modules(&self) -> BTreeSet<String> {
         let mut places = BTreeSet::new();
         for call in self.remote_calls() {
@@ -156,7 +163,7 @@ impl LoadRecipe {
         places
     }
 
-    /// Loads and evaluates the stack. The items of the blocks that the inputs skip are copied from `lender`.
+    /// Loads and evaluates the stack. The blocks in `inputs.skipped` get their items from the plan `lender`.
     pub(super) fn plan(&self, lender: Option<&Plan>) -> Result<Plan, Diagnostics> {
         let mut plan = self.load()?.into_plan();
         if let Some(stack) = &self.stack {
@@ -216,24 +223,23 @@ impl LoadRecipe {
 
 impl LoadedModule {
     pub(crate) fn items(&mut self) -> Vec<Item> {
-        self.module.items(&Scope::new().with_functions(&self.functions).keeping_marks())
+        self.module.items(&scope_with(&self.functions))
     }
 
     /// See [`Review::secrets`].
     pub(super) fn declared_secrets(&mut self) -> Vec<Value> {
-        self.module.review(&Scope::new().with_functions(&self.functions).keeping_marks()).secrets
+        self.module.review(&scope_with(&self.functions)).secrets
     }
 
     /// See [`Module::boundary`].
     pub(super) fn boundary(&mut self, top: &str, unit: Option<&Footprint>) -> Boundary {
-        let scope = Scope::new().with_functions(&self.functions).keeping_marks();
-        self.module.boundary(&scope, top, unit)
+        self.module.boundary(&scope_with(&self.functions), top, unit)
     }
 
     fn into_plan(mut self) -> Plan {
         let items = self.items();
         let moves = self.module.moves();
-        let scope = Scope::new().with_functions(&self.functions).keeping_marks();
+        let scope = scope_with(&self.functions);
         let protected = self.module.computed_protections(&scope);
         let review = self.module.review(&scope);
         let directories = self.module.directories();
@@ -256,6 +262,10 @@ impl LoadedModule {
             has_encrypted_names: self.module.has_encrypted_names(),
         }
     }
+}
+
+fn scope_with(functions: &Functions) -> Scope<'_> {
+    Scope::new().with_functions(functions).keeping_marks()
 }
 
 impl PlanHost {
@@ -297,18 +307,14 @@ impl Host for PlanHost {
 
     fn is_unavailable(&self, path: &str) -> bool {
         let is_ignored = match &self.top {
-            Some(top) => is_ignored_and_absent(
-                self.files(),
-                top,
-                &path::join(&self.working_directory(), path),
-            ),
+            Some(top) => {
+                let absolute = path::join(&self.working_directory(), path);
+                is_ignored_and_absent(self.files(), top, &absolute)
+            }
             None => self.machine.is_unavailable(path),
         };
-        is_ignored
-            || self
-                .absent_submodules
-                .iter()
-                .any(|submodule| self.resolved(path).starts_with(submodule))
+        let is_in = |submodule| self.resolved(path).starts_with(submodule);
+        is_ignored || self.absent_submodules.iter().any(is_in)
     }
 
     fn is_repeatable(&self) -> bool {

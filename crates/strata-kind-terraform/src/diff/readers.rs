@@ -1,8 +1,7 @@
 //! Connects the stacks that read outputs with the stacks that have them.
 //!
-//! A unit names the directory of its `dependency`, and a `terraform_remote_state` names the backend of a stack.
-
-use std::sync::Arc;
+//! A unit names the directory of its `dependency`, and a `terraform_remote_state` names the backend of a stack. The
+//! stack that has the output is the *source* of the read. This file is a part of the checks in `between`.
 
 use strata_diagnostics::Diagnostic;
 use strata_files::{DiffSide, path};
@@ -19,7 +18,7 @@ impl BetweenStacks<'_> {
     ///
     /// Returns whether there was such a stack, whose own outputs may then change too.
     pub(super) fn doubt_readers_of_states(&self, outcomes: &mut [StackOutcome]) -> bool {
-        if !self.reads_states.contains(&true) {
+        if !self.all.iter().any(PairedStack::reads_states) {
             return false;
         }
         let mut sources = Vec::new();
@@ -33,8 +32,7 @@ impl BetweenStacks<'_> {
         }
         let mut has_new_doubts = false;
         for (position, paired) in self.all.iter().enumerate() {
-            if sources.is_empty() || !self.reads_states[position] || outcomes[position].needs_plan()
-            {
+            if sources.is_empty() || !paired.reads_states() || outcomes[position].needs_plan() {
                 continue;
             }
             let Some(reader) = self.boundary(DiffSide::New, paired) else { continue };
@@ -66,12 +64,13 @@ impl BetweenStacks<'_> {
         findings
     }
 
+    /// Returns an error if each stack that a read may lead to is sure to lack the output `name`.
     fn missing_output(&self, read: &OutputRead, name: &str) -> Option<Diagnostic> {
         let sources = self.sources_of(DiffSide::New, read);
         for paired in &sources {
             let source = self.boundary(DiffSide::New, paired)?;
-            // Generated code that is unknown may declare an output, but hardly one that has just left the module.
-            // Likewise, a state that is only likely may be another one, but hardly if it has just lost the output.
+            // Unread code may declare the output, and a backend that only seems to fit may belong to another stack.
+            // Both are unlikely if the old version of this stack had the output.
             let is_sure = !source.has_unread_code && is_surely_read(read, &source)
                 || self.has_output(DiffSide::Old, paired, name);
             let is_missing = source.has_module && is_sure && !source.outputs.contains(name);
@@ -80,11 +79,8 @@ impl BetweenStacks<'_> {
             }
         }
         let source = sources.first()?.name;
-        Some(
-            error(format!("`{source}` has no output `{name}`"))
-                .at(read.span, "")
-                .hint("keep an output until no stack reads it"),
-        )
+        let error = error(format!("`{source}` has no output `{name}`")).at(read.span, "");
+        Some(error.hint("keep an output until no stack reads it"))
     }
 
     /// Whether the old version of a stack already read an output of this name, which no stack was known to have.
@@ -106,27 +102,26 @@ impl BetweenStacks<'_> {
 
     /// Lists the stacks that a read is known to lead to. Several may share a directory or a backend.
     ///
-    /// If no backend is known to be the one, those with the same key count. The rest may come from a backend file.
+    /// If no backend surely fits the read, each backend with the same key counts. A `-backend-config` may set the rest.
     fn sources_of(&self, side: DiffSide, read: &OutputRead) -> Vec<&PairedStack<'_>> {
-        let mut sources = Vec::new();
-        match &read.source {
+        let state = match &read.source {
+            OutputSource::State(state) => state,
             OutputSource::Unit(directory) => {
-                for paired in self.all {
-                    if paired.stacks[side].is_some_and(|stack| self.absolute(stack) == *directory) {
-                        sources.push(paired);
-                    }
-                }
+                let is_there = |stack| self.absolute(stack) == *directory;
+                return self
+                    .all
+                    .iter()
+                    .filter(|paired| paired.stacks[side].is_some_and(is_there))
+                    .collect();
             }
-            OutputSource::State(state) => {
-                let all = self.all_boundaries(side);
-                let is_sure = all.iter().any(|(_, boundary)| is_surely_read(read, boundary));
-                for (paired, boundary) in all {
-                    if is_surely_read(read, boundary)
-                        || !is_sure && state.is_likely(&boundary.state)
-                    {
-                        sources.push(*paired);
-                    }
-                }
+        };
+        let all = self.all_boundaries(side);
+        let has_sure_source = all.iter().any(|(_, boundary)| is_surely_read(read, boundary));
+        let mut sources = Vec::new();
+        for (paired, boundary) in all {
+            let is_best_guess = !has_sure_source && state.is_likely(&boundary.state);
+            if is_best_guess || is_surely_read(read, boundary) {
+                sources.push(*paired);
             }
         }
         sources
@@ -138,6 +133,7 @@ impl BetweenStacks<'_> {
     }
 }
 
+/// Whether a read is sure to lead to a `source` that may fit it. Only a backend leaves room for doubt.
 fn is_surely_read(read: &OutputRead, source: &StackBoundary) -> bool {
     match &read.source {
         OutputSource::Unit(_) => true,
@@ -145,18 +141,14 @@ fn is_surely_read(read: &OutputRead, source: &StackBoundary) -> bool {
     }
 }
 
+/// Whether `reader` has a `terraform_remote_state` of `source`, and uses an output of it that may change.
 fn reads_changing_output(
     reader: &StackBoundary,
-    source: &Arc<StackBoundary>,
+    source: &StackBoundary,
     source_outcome: &StackOutcome,
 ) -> bool {
-    for read in &reader.reads {
-        if let OutputSource::State(state) = &read.source
-            && state.is_likely(&source.state)
+    reader.reads.iter().any(|read| {
+        matches!(&read.source, OutputSource::State(state) if state.is_likely(&source.state))
             && source_outcome.may_change_output(read.name.as_deref())
-        {
-            return true;
-        }
-    }
-    false
+    })
 }

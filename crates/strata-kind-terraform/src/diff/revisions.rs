@@ -19,23 +19,21 @@ use strata_repository::{DiffRequest, Select, Sides, SiteDiff, with_notes};
 use strata_site::diff::{Ledger, Verdict};
 use strata_site::parallel;
 use strata_site::secrets::SecretTexts;
-use strata_terraform::Footprint;
-use strata_terraform::stacks::{Listing, Survey};
+use strata_terraform::stacks::{Checkout, Listing, Survey};
 
-use super::ASSUMED;
 use super::account::StackPaths;
 use super::between::BetweenStacks;
 use super::boundaries::Boundaries;
 use super::changed::{ChangedPaths, Way};
-use super::coverage::{CombinedReach, StackCoverage};
+use super::coverage::{self, CombinedReach};
 use super::hiding::{self, SecretInputs};
 use super::moved::follow_moves;
 use super::outcome::StackOutcome;
-use super::pair::{DiffContext, StackPair};
-use super::pairing::{PairedStack, ReachBySide, pair_by_name, selected_among};
+use super::pair::StackPair;
+use super::pairing::{PairedStack, pair_by_name, selected_among};
 use super::parsed::ParsedRevisions;
-use super::tools::{Plan, PlanTool};
 use super::unseen::{ChangedVariableFile, doubt_readers_of_open_files, doubt_readers_of_outputs};
+use super::{ASSUMED, tools};
 use crate::fetched::ModuleNotes;
 use crate::module::no_effect_note;
 use crate::settle_stacks;
@@ -43,17 +41,28 @@ use crate::stacks::{FoundStacks, StackSite};
 
 const LIST_THEM: &str = "list them as `[[stack]]` in `strata.toml`, or plan them by other means";
 
-/// Two revisions after step 1.
-struct SurveyedRevisions<'r> {
-    context: &'r DiffContext<'r>,
-    changed: &'r ChangedPaths<'r>,
-    listings: &'r OldAndNew<Listing>,
-    surveys: &'r OldAndNew<Survey<'r>>,
-    found: &'r OldAndNew<FoundStacks>,
-    /// All stacks of both revisions, whether they are selected or not.
-    all: &'r [PairedStack<'r>],
+/// The two revisions after step 1. All stacks share this data in the later steps.
+pub(super) struct DiffContext<'r> {
+    pub site: &'r StackSite,
+    pub request: &'r DiffRequest<'r>,
+    pub select: &'r Select,
+    pub sources: &'r Arc<SourceMap>,
+    pub revisions: &'r Sides,
+    pub changed: &'r ChangedPaths<'r>,
+    pub listings: &'r OldAndNew<Listing>,
+    pub surveys: &'r OldAndNew<Survey<'r>>,
+    pub checkouts: &'r OldAndNew<Checkout>,
+    pub boundaries: &'r Boundaries<'r>,
+    /// The stacks of each revision.
+    pub found: &'r OldAndNew<FoundStacks>,
+    /// The same stacks in pairs, whether they are selected or not.
+    pub all: &'r [PairedStack<'r>],
+    /// The names of the stacks that had another name in the old revision.
+    pub moved_stacks: BTreeSet<String>,
     /// The names of the stacks that the guess takes for examples or tests, but that have a backend and change.
-    examples: BTreeSet<String>,
+    pub examples: BTreeSet<String>,
+    pub stack_paths: StackPaths,
+    pub secret_inputs: &'r SecretInputs<'r>,
 }
 
 impl StackSite {
@@ -75,6 +84,7 @@ impl StackSite {
         }
         let changed = ChangedPaths::of(revisions);
         let parse = || ParsedRevisions::new(self, revisions, &changed, sources);
+        // Another site of the repository may have parsed the revisions already, perhaps with other rules for secrets.
         let mut shared = revisions.shared.get_or_make(parse)?;
         if shared.secrets != *self.settings.secrets() {
             shared = Arc::new(parse()?);
@@ -98,10 +108,9 @@ impl StackSite {
     ) -> Result<SiteDiff, Diagnostics> {
         let ParsedRevisions { listings, parsed, sources, .. } = shared;
         let files = revisions.files();
-        let surveys = OldAndNew {
-            old: self.survey(&files.old, &listings.old, &parsed.old, sources),
-            new: self.survey(&files.new, &listings.new, &parsed.new, sources),
-        };
+        let surveys = OldAndNew::from_fn(|side| {
+            self.survey(&files[side], &listings[side], &parsed[side], sources)
+        });
 
         let mut found = self.stacks_of_both(revisions, &surveys, changed)?;
         let mut notes = Diagnostics::new();
@@ -110,17 +119,15 @@ impl StackSite {
         notes.extend(self.add_missing_stacks(&mut found, &surveys.new, &listings.new, changed)?);
         let mut examples = BTreeSet::new();
         if found.new.is_guessed {
-            examples
-                .extend(found.new.stacks[likely_stacks..].iter().map(|stack| stack.name.clone()));
+            let added = &found.new.stacks[likely_stacks..];
+            examples.extend(added.iter().map(|stack| stack.name.clone()));
         }
 
-        let checkouts = OldAndNew {
-            old: self.checkout(&files.old, &parsed.old, sources),
-            new: self.checkout(&files.new, &parsed.new, sources),
-        };
+        let checkouts =
+            OldAndNew::from_fn(|side| self.checkout(&files[side], &parsed[side], sources));
         let boundaries = Boundaries::new(&checkouts, &revisions.changes.root);
         let moved_stacks = follow_moves(&mut found, &surveys, changed, &boundaries, revisions);
-        let all = pair_by_name(&found);
+        let all = pair_by_name(&found, &surveys);
 
         let secret_inputs = SecretInputs::of(&[
             (&found.old.stacks, &checkouts.old),
@@ -128,27 +135,23 @@ impl StackSite {
         ]);
         let context = DiffContext {
             site: self,
-            revisions,
-            checkouts: &checkouts,
-            boundaries: &boundaries,
-            moved_stacks,
-            stack_paths: self.paths_of(&found, &revisions.changes.root),
-            new_stacks: &found.new.stacks,
-            is_wanted: &|address| request.wants(address),
-            paths: request.paths,
-            secret_inputs: &secret_inputs,
+            request,
+            select,
             sources,
-        };
-        let surveyed = SurveyedRevisions {
-            context: &context,
+            revisions,
             changed,
             listings,
             surveys: &surveys,
+            checkouts: &checkouts,
+            boundaries: &boundaries,
             found: &found,
             all: &all,
+            moved_stacks,
             examples,
+            stack_paths: self.paths_of(&found, &revisions.changes.root),
+            secret_inputs: &secret_inputs,
         };
-        surveyed.compare(select, request, notes)
+        context.compare(notes)
     }
 
     /// Collects the absolute paths of the stacks of both sides. `top` is the top of the repository.
@@ -165,61 +168,44 @@ impl StackSite {
     }
 }
 
-impl SurveyedRevisions<'_> {
+impl DiffContext<'_> {
     /// Takes steps 2 to 5. `notes` has the notes of step 1.
-    fn compare(
-        &self,
-        select: &Select,
-        request: &DiffRequest<'_>,
-        mut notes: Diagnostics,
-    ) -> Result<SiteDiff, Diagnostics> {
-        let Self { context, changed, listings, surveys, all, .. } = *self;
-        let DiffContext { site, revisions, sources, .. } = context;
+    fn compare(&self, mut notes: Diagnostics) -> Result<SiteDiff, Diagnostics> {
+        let Self { site, select, sources, revisions, changed, surveys, all, .. } = *self;
 
-        let reaches = parallel::map_deep(all, |paired| paired.reach(surveys));
-        let combined_reach = CombinedReach::of(&reaches);
-        let affected =
-            changed.reached_stacks(all, &reaches, &combined_reach.module_directories, &surveys.new);
-
+        let reach = CombinedReach::of(all);
+        let affected = changed.reached_stacks(all, &reach.module_directories, &surveys.new);
         let selected = selected_among(all, select, &site.repository, sources)?;
-        let footprints: Vec<_> =
-            all.iter().map(|paired| paired.new_footprint(&surveys.new)).collect();
-        let reads_states: Vec<_> = reaches
-            .iter()
-            .map(|reach| reach.new.as_ref().is_some_and(|reach| reach.reads_states))
-            .collect();
-        let mut outcomes = self.compare_stacks(&selected, &affected, reads_states.contains(&true));
-        let between = BetweenStacks {
-            context,
-            all,
-            reads_states: &reads_states,
-            examples: &self.examples,
-            loaded: OldAndNew::default(),
-        };
-        between.add_errors(&affected, &footprints, &mut outcomes);
-        self.hide_secrets_of_others(&affected, &mut outcomes);
-        self.offer_addresses(&selected, request);
 
-        let explained = self.add_doubts(&between, &footprints, &mut outcomes);
+        let mut outcomes = self.compare_stacks(&selected, &affected);
+        let between = BetweenStacks { context: self, all, loaded: OldAndNew::default() };
+        between.add_errors(&affected, &mut outcomes);
+        self.hide_secrets_of_others(&affected, &mut outcomes);
+        self.offer_addresses(&selected);
+        let explained = self.add_doubts(&between, &mut outcomes);
         let outcomes = outcomes_of_selected(all, outcomes, &selected);
-        let to_plan = self.stacks_to_plan(&selected, &outcomes);
-        notes.extend(self.assumptions(&to_plan, &selected, &outcomes).notes());
+
+        let mut to_plan = Vec::new();
+        let mut assumptions = Assumptions::default();
+        for (&paired, outcome) in selected.iter().zip(&outcomes) {
+            if !outcome.needs_plan() {
+                assumptions.add_unchanged(paired, outcome);
+            } else if !self.is_retired(paired) {
+                assumptions.add_changing(paired, outcome);
+                to_plan.push(paired);
+            }
+        }
+        notes.extend(assumptions.notes());
 
         let names: Vec<_> = selected.iter().map(|paired| paired.name).collect();
         let mut ledger = Ledger::of_changes(&revisions.changes, &names);
-        let coverage = StackCoverage {
-            context,
-            changed,
-            listings,
-            reach: &combined_reach,
-            is_partial: select.is_given(),
-        };
-        let unplanned = &coverage.enter(&mut ledger) - &explained;
+        let unplanned = &coverage::enter_files(self, &reach, &mut ledger) - &explained;
         let mut compared_files = BTreeSet::new();
         let mut changes = Vec::new();
         for outcome in outcomes {
             compared_files.extend(outcome.verdicts.changed_code());
-            changes.push(outcome.enter(&mut ledger));
+            outcome.verdicts.enter(&mut ledger);
+            changes.push(outcome.changes);
         }
         let is_partial = select.is_given() || changes.iter().any(|stack| stack.is_partial);
         let diff = settle_stacks(ledger, changes);
@@ -228,34 +214,30 @@ impl SurveyedRevisions<'_> {
             notes.push(no_effect_note(&compared_files).hint(hint));
         }
         let mut plans = Plans {
+            commands: Vec::new(),
             unplanned,
             hint_for_unplanned: LIST_THEM,
             notes: notes.clone(),
-            ..Plans::default()
         };
-        if request.wants_plans {
-            self.add_commands(&to_plan, &selected, &mut plans);
+        if self.request.wants_plans {
+            tools::add_commands(&to_plan, self, &mut plans);
         }
         let names = names.into_iter().map(str::to_owned).collect();
         let notes = notes.into_iter().collect();
-        Ok(SiteDiff { notes, plans, inputs: self.inputs(&reaches), ..SiteDiff::new(diff, names) })
+        Ok(SiteDiff { notes, plans, inputs: self.inputs(&reach), ..SiteDiff::new(diff, names) })
     }
 
     /// Lists the directories that have code or variables, and the variables of the root modules.
-    fn inputs(&self, reaches: &[ReachBySide]) -> SiteInputs {
-        let mut directories = BTreeSet::new();
-        for reach in reaches.iter().flatten().flatten() {
-            directories.extend(reach.directories.iter().map(String::as_str));
-        }
-        let mut inputs = SiteInputs::default();
+    fn inputs(&self, reach: &CombinedReach) -> SiteInputs {
+        let mut directories: BTreeSet<_> =
+            reach.module_directories.iter().map(String::as_str).collect();
         for stack in self.found.iter().flat_map(|found| &found.stacks) {
             directories.insert(&stack.directory);
             directories.extend(stack.var_files.iter().map(|file| path::parent(file)));
         }
+        let mut inputs = SiteInputs::default();
         for directory in directories {
-            inputs
-                .directories
-                .insert(path::join(&self.context.revisions.changes.root, directory).into());
+            inputs.directories.insert(path::join(&self.revisions.changes.root, directory).into());
         }
         for stack in &self.found.new.stacks {
             let variables = self.surveys.new.variables(&stack.directory);
@@ -264,40 +246,28 @@ impl SurveyedRevisions<'_> {
         inputs
     }
 
-    /// Adds a command for each of the selected stacks at the positions `to_plan`.
-    fn add_commands(&self, to_plan: &[usize], selected: &[PairedStack<'_>], plans: &mut Plans) {
-        let DiffContext { site, checkouts, .. } = self.context;
-        let mut tools = Vec::new();
-        for &position in to_plan {
-            let stack = selected[position].newest();
-            let footprint = selected[position].new_footprint(&self.surveys.new);
-            let tool = PlanTool::of(&stack, footprint, &checkouts.new, &site.settings);
-            plans.commands.push(Plan::of(&stack, &site.repository, &tool).command());
-            tools.push(tool);
-        }
-        plans.notes.extend(PlanTool::notes(&tools));
-    }
-
     /// Compares the `affected` stacks on all cores. The result has an outcome for every stack, compared or not.
     fn compare_stacks(
         &self,
-        selected: &[PairedStack<'_>],
+        selected: &[&PairedStack<'_>],
         affected: &BTreeMap<&str, Way>,
-        has_readers_of_states: bool,
     ) -> Vec<StackOutcome> {
+        let has_readers_of_states = self.all.iter().any(PairedStack::reads_states);
         parallel::map_deep(self.all, |paired| {
             let is_selected = selected.iter().any(|other| other.name == paired.name);
             // A stack that is not selected may have an output for one that is.
             let is_needed = is_selected || has_readers_of_states || self.is_unit(paired);
-            let stack = StackPair { context: self.context, stacks: paired.stacks };
-            let way = affected.get(paired.name).filter(|_| is_needed);
-            way.map_or_default(|way| stack.compare(*way))
+            match affected.get(paired.name) {
+                Some(&way) if is_needed => self.pair(paired).compare(way),
+                _ => StackOutcome::default(),
+            }
         })
     }
 
-    /// Hides in each stack what any other uses as a secret, whether or not that one is selected.
+    /// Hides in the changes of each stack the secrets of the other stacks, whether those are selected or not.
     ///
-    /// A changed value reaches all stacks that have it. A new stack also shows values that have not changed.
+    /// A changed value affects all stacks that have it, so only the secrets of the `affected` stacks matter.
+    /// But a new stack also shows values that have not changed, and then the secrets of all stacks matter.
     fn hide_secrets_of_others(
         &self,
         affected: &BTreeMap<&str, Way>,
@@ -313,13 +283,11 @@ impl SurveyedRevisions<'_> {
         }
         let has_new_stack = showing.iter().any(|(paired, _)| paired.stacks.old.is_none());
         let of_stacks = parallel::map_deep(&known_secrets, |(paired, known)| {
-            let has_reader = showing.iter().any(|(other, _)| other.name != paired.name);
-            if !has_reader || !(has_new_stack || affected.contains_key(paired.name)) {
-                return SecretTexts::default();
-            }
-            match known {
-                Some(secrets) => secrets.clone(),
-                None => StackPair { context: self.context, stacks: paired.stacks }.secrets(),
+            let is_another_showing = showing.iter().any(|(other, _)| other.name != paired.name);
+            if is_another_showing && (has_new_stack || affected.contains_key(paired.name)) {
+                known.clone().unwrap_or_else(|| self.pair(paired).secrets())
+            } else {
+                SecretTexts::default()
             }
         });
         let mut secrets = SecretTexts::default();
@@ -334,50 +302,45 @@ impl SurveyedRevisions<'_> {
         }
     }
 
-    /// Shows the caller the addresses of one stack after another, while it waits for a key that it has not seen.
-    fn offer_addresses(&self, selected: &[PairedStack<'_>], request: &DiffRequest<'_>) {
-        let Some(awaits_key) = request.awaits_key else { return };
+    /// Lets the caller check that the keys of `--key` exist. Evaluates one stack after another, until it has seen all keys.
+    fn offer_addresses(&self, selected: &[&PairedStack<'_>]) {
+        let Some(awaits_key) = self.request.awaits_key else { return };
         for paired in selected {
             if awaits_key() {
-                StackPair { context: self.context, stacks: paired.stacks }.offer_addresses();
+                self.pair(paired).offer_addresses();
             }
         }
     }
 
-    /// Takes step 4. Both slices are in the order of all stacks.
+    /// Adds the doubts of step 4. `outcomes` is in the order of all stacks.
     ///
     /// Returns the changed variable files that have put a stack in doubt, and so are no longer without a stack.
     fn add_doubts(
         &self,
         between: &BetweenStacks<'_>,
-        footprints: &[Option<Footprint>],
         outcomes: &mut [StackOutcome],
     ) -> BTreeSet<String> {
-        let Self { context, changed, surveys, found, all, .. } = *self;
         doubt_readers_of_open_files(outcomes);
         let mut explained = BTreeSet::new();
-        if found.new.is_guessed {
+        if self.found.new.is_guessed {
             outcomes.iter_mut().for_each(StackOutcome::doubt_errors_of_wrong_guess);
-            for file in ChangedVariableFile::among(changed, context, surveys, found) {
-                if !self.goes_with_its_stacks(&file.path)
-                    && file.add_doubts(all, footprints, &surveys.new, outcomes)
-                {
+            for file in ChangedVariableFile::all(self) {
+                if !self.goes_with_its_stacks(&file.path) && file.add_doubts(self, outcomes) {
                     explained.insert(file.path);
                 }
             }
         }
-        doubt_readers_of_outputs(all, footprints, outcomes);
+        doubt_readers_of_outputs(self.all, outcomes);
         while between.doubt_readers_of_states(outcomes) {
-            doubt_readers_of_outputs(all, footprints, outcomes);
+            doubt_readers_of_outputs(self.all, outcomes);
         }
         explained
     }
 
     /// Whether a variable file comes or goes only because the stacks that get it move or are retired.
     fn goes_with_its_stacks(&self, file: &str) -> bool {
-        let DiffContext { site, checkouts, moved_stacks, .. } = self.context;
-        let exists =
-            checkouts.as_ref().map(|checkout| checkout.files.exists(&site.repository.locate(file)));
+        let located = self.site.repository.locate(file);
+        let exists = self.checkouts.as_ref().map(|checkout| checkout.files.exists(&located));
         if exists.old && exists.new {
             return false;
         }
@@ -388,8 +351,7 @@ impl SurveyedRevisions<'_> {
             if !self.surveys[side].assignments(stack).any(|(own, _)| own == file) {
                 continue;
             }
-            let is_retired = !paired.stacks.new.is_some_and(|stack| checkouts.new.has(stack));
-            if !is_retired && !moved_stacks.contains(paired.name) {
+            if !self.is_retired(paired) && !self.moved_stacks.contains(paired.name) {
                 return false;
             }
             has_stack = true;
@@ -397,48 +359,18 @@ impl SurveyedRevisions<'_> {
         has_stack
     }
 
-    /// Returns the positions of the selected stacks that need a plan and still exist.
-    fn stacks_to_plan(
-        &self,
-        selected: &[PairedStack<'_>],
-        outcomes: &[StackOutcome],
-    ) -> Vec<usize> {
-        let mut positions = Vec::new();
-        for (position, paired) in selected.iter().enumerate() {
-            if let Some(stack) = paired.stacks.new
-                && outcomes[position].needs_plan()
-                && self.context.checkouts.new.has(stack)
-            {
-                positions.push(position);
-            }
-        }
-        positions
-    }
-
-    /// Collects the assumptions of the selected stacks at the positions `to_plan`.
-    fn assumptions(
-        &self,
-        to_plan: &[usize],
-        selected: &[PairedStack<'_>],
-        outcomes: &[StackOutcome],
-    ) -> Assumptions {
-        let mut assumptions = Assumptions::default();
-        for &position in to_plan {
-            let footprint = selected[position].new_footprint(&self.surveys.new);
-            assumptions.add(&outcomes[position], footprint);
-        }
-        for (paired, outcome) in selected.iter().zip(outcomes) {
-            if !outcome.needs_plan() && !outcome.files_of_twins.is_empty() {
-                assumptions.files_of_twins.extend(outcome.files_of_twins.iter().cloned());
-                assumptions.units_with_twins.insert(paired.name.to_owned());
-            }
-        }
-        assumptions
+    /// Whether the new revision lacks the definition or the directory of a stack.
+    fn is_retired(&self, paired: &PairedStack<'_>) -> bool {
+        !paired.stacks.new.is_some_and(|stack| self.checkouts.new.has(stack))
     }
 
     /// Whether a stack is a unit on the new side.
     fn is_unit(&self, paired: &PairedStack<'_>) -> bool {
-        paired.stacks.new.is_some_and(|stack| self.context.checkouts.new.is_unit(stack))
+        paired.stacks.new.is_some_and(|stack| self.checkouts.new.is_unit(stack))
+    }
+
+    const fn pair<'p>(&'p self, paired: &PairedStack<'p>) -> StackPair<'p> {
+        StackPair { context: self, stacks: paired.stacks }
     }
 }
 
@@ -446,7 +378,7 @@ impl SurveyedRevisions<'_> {
 fn outcomes_of_selected(
     all: &[PairedStack<'_>],
     outcomes: Vec<StackOutcome>,
-    selected: &[PairedStack<'_>],
+    selected: &[&PairedStack<'_>],
 ) -> Vec<StackOutcome> {
     let mut by_name = BTreeMap::new();
     for (paired, outcome) in all.iter().zip(outcomes) {
@@ -455,7 +387,7 @@ fn outcomes_of_selected(
     selected.iter().map(|paired| by_name.remove(paired.name).unwrap_or_default()).collect()
 }
 
-/// The assumptions on which the results of the changing stacks rest.
+/// The assumptions on which the results of the selected stacks rest. Each becomes a note.
 #[derive(Default)]
 struct Assumptions {
     modules: ModuleNotes,
@@ -463,17 +395,24 @@ struct Assumptions {
     environment_variables: BTreeSet<String>,
     /// Whether a unit has taken its local module, although an unknown condition chooses the source.
     has_assumed_source: bool,
-    /// The changed files that are taken to be for another environment than that of `units_with_twins`.
+    /// The changed files that are taken to be for another environment than the `units_with_twins` have. See `twins`.
     files_of_twins: BTreeSet<String>,
     units_with_twins: BTreeSet<String>,
 }
 
 impl Assumptions {
-    fn add(&mut self, outcome: &StackOutcome, footprint: Option<Footprint>) {
+    fn add_changing(&mut self, paired: &PairedStack<'_>, outcome: &StackOutcome) {
         self.modules.add(&outcome.module_notes);
-        if let Some(footprint) = footprint {
+        if let Some(footprint) = &paired.footprint {
             self.has_assumed_source |= footprint.has_assumed_source;
-            self.environment_variables.extend(footprint.assumed);
+            self.environment_variables.extend(footprint.assumed.iter().cloned());
+        }
+    }
+
+    fn add_unchanged(&mut self, paired: &PairedStack<'_>, outcome: &StackOutcome) {
+        if !outcome.files_of_twins.is_empty() {
+            self.files_of_twins.extend(outcome.files_of_twins.iter().cloned());
+            self.units_with_twins.insert(paired.name.to_owned());
         }
     }
 
@@ -494,7 +433,7 @@ impl Assumptions {
             let message = format!("assumed {}", phrases.join(", and "));
             notes.push(Diagnostic::info(ASSUMED, message).hint(hint));
         }
-        // This one is about the changed files, so it shows without `--verbose`.
+        // This note is about changed files, so it shows without `--verbose`.
         if !self.files_of_twins.is_empty() {
             let files = first_of(&self.files_of_twins);
             let message =

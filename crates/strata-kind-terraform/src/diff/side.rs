@@ -5,6 +5,8 @@
 //! * Both enter only the installed or fetched modules that both have. Otherwise, all of a module would seem to come or go.
 //! * The new side is evaluated first. To save time, the old side borrows from it the items of the blocks that no
 //!   difference can reach. If that holds for every block, neither side evaluates any.
+//!
+//! A *trail* follows secrets through an evaluation, and records each line of a result that has one. `hiding` uses it.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -43,15 +45,15 @@ pub(crate) struct EvaluatedSide {
     /// Follows the guessed secrets of both sides.
     trail: Option<SecretTrail>,
     /// The [sketch](Self::sketch), once a comparison has needed it.
-    sketched: OnceLock<Sketch>,
+    pub sketched: OnceLock<Sketch>,
 }
 
 /// An evaluation with stand-ins for the unknown values.
 #[derive(Default)]
-struct Sketch {
-    items: Vec<Item>,
+pub(crate) struct Sketch {
+    pub items: Vec<Item>,
     /// The values that the code declares sensitive. Here, a partly unknown one has its known text.
-    secrets: Vec<Value>,
+    pub secrets: Vec<Value>,
 }
 
 impl EvaluatedSide {
@@ -66,7 +68,7 @@ impl EvaluatedSide {
         Self::evaluate_reached(recipes, revisions, settings, Way::Any)
     }
 
-    /// Like [`Self::evaluate_both`], but the sides may [lack their blocks](Self::lacks_blocks).
+    /// Like [`Self::evaluate_both`], but with [`Way::Inputs`] the sides may [lack their blocks](Self::lacks_blocks).
     pub(super) fn evaluate_reached(
         recipes: impl FnOnce() -> OldAndNew<SideRecipe>,
         revisions: Option<&Sides>,
@@ -78,6 +80,7 @@ impl EvaluatedSide {
         sides.map(|side| Ok(Self { trail: Some(trail.clone()), ..side? }))
     }
 
+    /// Prepares the recipes for a comparison, with the installed modules that both sides have, and evaluates them.
     fn of_recipes(
         mut recipes: OldAndNew<SideRecipe>,
         revisions: Option<&Sides>,
@@ -96,14 +99,13 @@ impl EvaluatedSide {
             let Some(Ok(recipe)) = recipe else { continue };
             recipe.inputs.installed.clone_from(&installed_in_both);
             recipe.inputs.purpose = Purpose::Comparison;
-            recipe.absent_submodules = match revisions {
-                Some(revisions) => revisions.changes.absent.clone(),
-                None => Vec::new(),
-            };
+            recipe.absent_submodules =
+                revisions.map_or_default(|sides| sides.changes.absent.clone());
         }
         Self::of_comparable_recipes(recipes, revisions, way)
     }
 
+    /// Evaluates as little of the prepared recipes as the comparison needs.
     fn of_comparable_recipes(
         recipes: OldAndNew<SideRecipe>,
         revisions: Option<&Sides>,
@@ -146,14 +148,11 @@ impl EvaluatedSide {
         if all_units(sides).all(|unit| unit.assumed.is_empty()) {
             return None;
         }
-        let recipes = sides.as_ref().map(Self::recipe_for_any_environment);
+        let recipes = sides
+            .as_ref()
+            .map(|side| Some(side.recipe.as_ref()?.reopened(OpenStack::in_any_environment)));
         let way = if sides.new.lacks_blocks { Way::Inputs } else { Way::Any };
         Some(Self::of_comparable_recipes(recipes, Some(revisions), way))
-    }
-
-    fn recipe_for_any_environment(&self) -> SideRecipe {
-        let recipe = self.recipe.as_ref()?;
-        Some(recipe.reopened(OpenStack::in_any_environment))
     }
 
     /// Evaluates one side without entering the `opaque` modules.
@@ -181,10 +180,9 @@ impl EvaluatedSide {
         }
         let plan = recipe.plan(lender.map(|lender| &lender.plan))?;
 
-        let lender_has_open_workspace =
-            matches!(lender, Some(Self { in_any_workspace: Some(_), .. }));
+        let lender_uses_workspace = lender.is_some_and(|side| side.in_any_workspace.is_some());
         let mut in_any_workspace = None;
-        if plan.review.has_open_workspace || lender_has_open_workspace {
+        if plan.review.has_open_workspace || lender_uses_workspace {
             recipe.inputs.is_any_workspace = true;
             in_any_workspace = Some(recipe.plan(lender.map(Self::plan_for_any_workspace))?);
             recipe.inputs.is_any_workspace = false;
@@ -195,26 +193,14 @@ impl EvaluatedSide {
     /// Whether the old side may borrow items from this new side.
     fn may_lend_items(&self, revisions: Option<&Sides>) -> bool {
         // Past the limit on instances, an item fails because of other blocks.
-        if self.has_hit_instance_limit() {
-            return false;
-        }
-        match revisions {
-            Some(revisions) => !self.may_read_changed_file(revisions),
-            None => true,
-        }
-    }
-
-    fn has_hit_instance_limit(&self) -> bool {
-        for plan in self.plans() {
-            for item in &plan.items {
-                if let Err(errors) = &item.value
-                    && errors.iter().any(|error| error.code == "module-limit")
-                {
-                    return true;
-                }
+        for item in self.plans().flat_map(|plan| &plan.items) {
+            if let Err(errors) = &item.value
+                && errors.iter().any(|error| error.code == "module-limit")
+            {
+                return false;
             }
         }
-        false
+        revisions.is_none_or(|revisions| !self.may_read_changed_file(revisions))
     }
 
     /// Whether the functions of this new side may get other results from the files of the old revision.
@@ -252,8 +238,8 @@ impl EvaluatedSide {
         for (name, value) in &self.plan.review.arguments {
             trail.add_named(name.as_str().unwrap_or_default(), value);
         }
-        for item in &self.plan.items {
-            if let (Some(name), Ok(value)) = (item.address.strip_prefix("var."), &item.value) {
+        for (name, item) in self.plan.variables() {
+            if let Ok(value) = &item.value {
                 trail.record(name, value);
             }
         }
@@ -298,16 +284,6 @@ impl EvaluatedSide {
     /// Loads the module again, without evaluating it.
     pub(super) fn module(&self) -> Option<strata_terraform::Module> {
         Some(self.recipe.as_ref()?.load().ok()?.module)
-    }
-
-    /// Returns the sketch if a comparison has needed it, and no items otherwise.
-    pub(super) fn sketch_if_made(&self) -> &[Item] {
-        self.sketched.get().map_or(&[], |sketch| &sketch.items)
-    }
-
-    /// Returns the declared secrets of the sketch, if a comparison has needed it.
-    pub(super) fn sketched_secrets(&self) -> &[Value] {
-        self.sketched.get().map_or(&[], |sketch| &sketch.secrets)
     }
 }
 

@@ -2,8 +2,8 @@
 //!
 //! Suppose that all units read `../../${get_env("STAGE")}.tfvars`, and that git has `live.tfvars` but no
 //! `sandbox.tfvars`. The guess then has no value for `sandbox/dns`, and any such file fits its path. But `live/dns` is
-//! its *twin*: the same unit in the directory of a value. A repository has no need for two such units with one file,
-//! so `live.tfvars` is taken to be for the twin alone. A unit without a twin, such as `shared/iam`, may read it.
+//! its *twin*: the same unit in a directory that is named after a value of `STAGE`. Twins hardly share such a file,
+//! so `live.tfvars` is taken to be for `live/dns` alone. A unit without a twin, such as `shared/iam`, may read it.
 
 use strata_files::OldAndNew;
 use strata_files::path::below;
@@ -12,7 +12,7 @@ use super::pair::StackPair;
 use super::side::{EvaluatedSide, all_units};
 
 impl StackPair<'_> {
-    /// Whether a file fits only a partly unknown path of this unit, and a twin selects it by its environment.
+    /// Whether a changed file is meant for a twin: this unit has no exact path to the file, and the twin reads it.
     pub(super) fn is_file_of_twin(&self, absolute: &str, sides: &OldAndNew<EvaluatedSide>) -> bool {
         let Some(stack) = self.stacks.new else { return false };
         let top = &self.context.revisions.changes.root;
@@ -22,7 +22,7 @@ impl StackPair<'_> {
             }
         }
         let from_top = below(top, absolute).unwrap_or_default();
-        for twin in self.context.new_stacks {
+        for twin in &self.context.found.new.stacks {
             let mut variables = twin.environment.iter();
             let is_twin_for_file = variables.any(|(name, value)| {
                 !stack.environment.contains_key(name)
@@ -41,7 +41,7 @@ impl StackPair<'_> {
     }
 }
 
-/// Whether two directories differ only in that the `twin` has a `value` as one of its names.
+/// Whether two directories differ in just one name, and that name is `value` in the `twin`.
 ///
 /// A directory such as `live-backup` may well use the file of `live`, so it has no twin there.
 fn is_twin_in(value: &str, twin: &str, own: &str) -> bool {

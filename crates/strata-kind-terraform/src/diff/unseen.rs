@@ -5,29 +5,28 @@
 //! For example, a root module may change if it declares a variable that changes in another file, and gets it from no
 //! file of its own. But if that file is the `terraform.tfvars` of another root, a default is enough to rule this out.
 //!
-//! A *unit* is a stack that Terragrunt defines. The slices `all`, `footprints` and `outcomes` have one entry for each
-//! stack, in the same order. Only a unit has a footprint.
+//! A *unit* is a stack that Terragrunt defines. Each slice of `outcomes` is in the order of all stacks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use strata_files::DiffSide;
 use strata_files::path::below;
-use strata_files::{DiffSide, OldAndNew};
 use strata_terraform::stacks::{StackDefinition, Survey};
 use strata_terraform::{Footprint, Mention, MentionKind, changed_names};
 
-use super::changed::ChangedPaths;
 use super::outcome::StackOutcome;
-use super::pair::DiffContext;
 use super::pairing::PairedStack;
 use super::paths::{has_extension, is_incidental, is_terraform_file, is_variable_file};
-use crate::stacks::FoundStacks;
+use super::revisions::DiffContext;
 
 /// Puts each stack without a difference in doubt, if its verdicts leave a changed file open.
 pub(super) fn doubt_readers_of_open_files(outcomes: &mut [StackOutcome]) {
     let mut read_by_functions = BTreeSet::new();
-    for outcome in &*outcomes {
-        outcome.verdicts.collect_function_reads(&mut read_by_functions);
+    for file in outcomes.iter().flat_map(|outcome| &outcome.verdicts.files) {
+        if file.is_looked_at {
+            read_by_functions.insert(file.path.clone());
+        }
     }
     for outcome in outcomes {
         outcome.verdicts.leave_to_others(&read_by_functions);
@@ -58,7 +57,8 @@ enum KnownUse {
 }
 
 impl KnownUse {
-    fn of(path: &str, surveys: &OldAndNew<Survey<'_>>, found: &OldAndNew<FoundStacks>) -> Self {
+    fn of(path: &str, context: &DiffContext<'_>) -> Self {
+        let DiffContext { surveys, found, .. } = context;
         for stack in found.old.stacks.iter().chain(&found.new.stacks) {
             if stack.var_files.iter().any(|file| file == path) {
                 return Self::Passed;
@@ -80,29 +80,22 @@ impl KnownUse {
 
 impl ChangedVariableFile {
     /// Lists the site's variable files among the changed files.
-    pub(super) fn among(
-        changed: &ChangedPaths<'_>,
-        context: &DiffContext<'_>,
-        surveys: &OldAndNew<Survey<'_>>,
-        found: &OldAndNew<FoundStacks>,
-    ) -> Vec<Self> {
+    pub(super) fn all(context: &DiffContext<'_>) -> Vec<Self> {
         let site = context.site;
-        let OldAndNew { old: old_files, new: new_files } = context.revisions.files();
+        let revisions = context.revisions.files();
         let mut files = Vec::new();
-        for path in changed.all() {
+        for path in context.changed.all() {
             if !is_variable_file(path)
                 || is_incidental(Path::new(path))
                 || site.is_in_inner_site(path)
             {
                 continue;
             }
+            let located = site.repository.locate(path);
             files.push(Self {
                 path: path.to_owned(),
-                changed_names: changed_names(
-                    [&*old_files, &*new_files],
-                    &site.repository.locate(path),
-                ),
-                known_use: KnownUse::of(path, surveys, found),
+                changed_names: changed_names([&*revisions.old, &*revisions.new], &located),
+                known_use: KnownUse::of(path, context),
             });
         }
         files
@@ -113,20 +106,19 @@ impl ChangedVariableFile {
     /// Returns whether there is such a root.
     pub(super) fn add_doubts(
         &self,
-        all: &[PairedStack<'_>],
-        footprints: &[Option<Footprint>],
-        new_survey: &Survey<'_>,
+        context: &DiffContext<'_>,
         outcomes: &mut [StackOutcome],
     ) -> bool {
         let mut stacks = Vec::new();
         let mut their_outcomes = Vec::new();
-        for ((paired, footprint), outcome) in all.iter().zip(footprints).zip(outcomes) {
+        for (paired, outcome) in context.all.iter().zip(outcomes) {
             // Skip the units, because their own files say which others they get.
-            if let (Some(stack), None) = (paired.stacks.new, footprint) {
+            if let (Some(stack), None) = (paired.stacks.new, &paired.footprint) {
                 stacks.push(stack);
                 their_outcomes.push(outcome);
             }
         }
+        let new_survey = &context.surveys.new;
         let mut has_doubts = false;
         for (stack, outcome) in stacks.iter().zip(their_outcomes) {
             if let Some(name) = self.variable_for_root(&stack.directory, &stacks, new_survey) {
@@ -196,24 +188,15 @@ pub(super) fn may_read_unseen(unseen: &BTreeSet<Mention>, changed: &str, top: &s
 }
 
 /// Puts the units in doubt that read an output which may change, and then the units that read their outputs.
-pub(super) fn doubt_readers_of_outputs(
-    all: &[PairedStack<'_>],
-    footprints: &[Option<Footprint>],
-    outcomes: &mut [StackOutcome],
-) {
+pub(super) fn doubt_readers_of_outputs(all: &[PairedStack<'_>], outcomes: &mut [StackOutcome]) {
     // These are the positions of the changing stacks whose readers have not been checked yet.
-    let mut pending = Vec::new();
-    for (position, outcome) in outcomes.iter().enumerate() {
-        if outcome.needs_plan() {
-            pending.push(position);
-        }
-    }
+    let mut pending: Vec<_> = (0..all.len()).filter(|&at| outcomes[at].needs_plan()).collect();
     while let Some(source) = pending.pop() {
-        let Some(source_unit) = &footprints[source] else { continue };
-        for (reader, reader_unit) in footprints.iter().enumerate() {
-            if let Some(reader_unit) = reader_unit
+        let Some(source_unit) = &all[source].footprint else { continue };
+        for (reader, paired) in all.iter().enumerate() {
+            if let Some(reader_unit) = &paired.footprint
                 && !outcomes[reader].needs_plan()
-                && may_share_environment(&all[reader], &all[source])
+                && may_share_environment(paired, &all[source])
                 && reads_changing_output(reader_unit, source_unit, &outcomes[source])
             {
                 outcomes[reader].inherit_doubt(all[source].name);
@@ -223,13 +206,14 @@ pub(super) fn doubt_readers_of_outputs(
     }
 }
 
-/// Whether no environment variable has one value for a stack, and another for the other.
+/// Whether two stacks agree on the environment variables that both set. With `STAGE=live` and `STAGE=test`, they do not.
 fn may_share_environment(one: &PairedStack<'_>, other: &PairedStack<'_>) -> bool {
     let (Some(one), Some(other)) = (one.stacks.new, other.stacks.new) else { return true };
     let mut variables = one.environment.iter();
     variables.all(|(name, value)| other.environment.get(name).is_none_or(|theirs| theirs == value))
 }
 
+/// Whether the unit `reader` has a `dependency` on the unit `source`, and uses an output of it that may change.
 fn reads_changing_output(
     reader: &Footprint,
     source: &Footprint,

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use strata_files::OldAndNew;
 use strata_site::diff::{Evidence, Gap, Ledger};
 
 use super::paths::is_variable_file;
@@ -71,15 +72,6 @@ impl FileVerdicts {
         self.compared_files().all(|file| is_variable_file(&file.path))
     }
 
-    /// Adds to `paths` the changed files that a function has read.
-    pub(super) fn collect_function_reads(&self, paths: &mut BTreeSet<String>) {
-        for file in &self.files {
-            if file.is_looked_at {
-                paths.insert(file.path.clone());
-            }
-        }
-    }
-
     /// Clears the gaps for files that other stacks read, unless this stack mentions them.
     ///
     /// If the stack `live` reads `values/live.yaml`, that file is not meant for a script of the stack `test`.
@@ -106,4 +98,10 @@ impl FileVerdicts {
     fn compared_files(&self) -> impl Iterator<Item = &FileVerdict> {
         self.files.iter().filter(|file| file.result == Ok(Evidence::Compared))
     }
+}
+
+/// Returns a gap if a JSON file gains or loses a byte order mark, which Terraform refuses.
+pub(super) fn check_json_encoding(texts: OldAndNew<Option<String>>) -> Result<(), Gap> {
+    let has_mark = texts.map(|text| text.unwrap_or_default().starts_with('\u{feff}'));
+    if has_mark.old == has_mark.new { Ok(()) } else { Err(Gap::BYTE_ORDER_MARK) }
 }

@@ -2,16 +2,14 @@
 //!
 //! Strata does not evaluate these files, so a diff must report a change in one as not compared.
 
-use std::sync::Arc;
-
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::SourceFile;
 use strata_files::path::clean;
-use strata_files::{DiffSide, Files, OldAndNew};
-use strata_terraform::stacks::{Listing, Repository};
+use strata_files::{DiffSide, Files};
 
 use super::paths::{has_suffix, last_name};
+use super::revisions::DiffContext;
 
 const ATMOS_CONFIGS: [&str; 4] = ["atmos.yaml", "atmos.yml", ".atmos.yaml", ".atmos.yml"];
 const ATMOS_STACK_SUFFIXES: [&str; 4] = [".yaml", ".yml", ".yaml.tmpl", ".yml.tmpl"];
@@ -26,16 +24,14 @@ pub(super) struct WrapperFiles {
 }
 
 impl WrapperFiles {
-    pub(super) fn of(
-        listings: &OldAndNew<Listing>,
-        files: &OldAndNew<Arc<dyn Files>>,
-        repository: &Repository,
-    ) -> Self {
+    pub(super) fn of(context: &DiffContext<'_>) -> Self {
+        let files = context.revisions.files();
         let mut atmos_directories = Vec::new();
         for side in DiffSide::BOTH {
-            for file in listings[side].other_files() {
+            for file in context.listings[side].other_files() {
                 if is_atmos_config(file) {
-                    let configured = stacks_path(&*files[side], &repository.locate(file));
+                    let configured =
+                        stacks_path(&*files[side], &context.site.repository.locate(file));
                     let directory = clean(configured.as_deref().unwrap_or("stacks"));
                     atmos_directories.push(last_name(&directory).to_owned());
                 }
@@ -50,17 +46,10 @@ impl WrapperFiles {
     }
 
     fn is_atmos_stack(&self, path: &str) -> bool {
-        if !has_suffix(path, &ATMOS_STACK_SUFFIXES) {
-            return false;
-        }
-        for directory in &self.atmos_directories {
-            if directory == "."
-                || path.split('/').any(|name| name == directory || name == "atmos.d")
-            {
-                return true;
-            }
-        }
-        false
+        let has_name = |wanted: &str| path.split('/').any(|name| name == wanted);
+        let is_in =
+            |directory: &String| directory == "." || has_name(directory) || has_name("atmos.d");
+        has_suffix(path, &ATMOS_STACK_SUFFIXES) && self.atmos_directories.iter().any(is_in)
     }
 }
 
