@@ -1,4 +1,6 @@
 //! Reads what a run gets from outside of the repository: a password, variables as for `-e`, and facts.
+//!
+//! The site reads these once, and passes them to each revision that it evaluates.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -21,8 +23,8 @@ pub(crate) fn read(site: &OpenSite, layout: &Layout) -> Result<Given, Diagnostic
     if let Some(path) = &site.options.facts {
         given.facts = Arc::new(facts_at(path)?);
     }
-    let mut files: Vec<_> =
-        tree.vault_password_files.iter().map(|path| without_label(path)).collect();
+    let named = &tree.vault_password_files;
+    let mut files: Vec<_> = named.iter().map(|path| without_label(path)).collect();
     if let Some(path) = files.iter().find(|path| is_script(path)) {
         let message = format!("`{}` is executable, and Strata runs no script", path.slashed());
         let hint = "pass its output, as with `--vault-password-file <(./script)`";
@@ -31,17 +33,19 @@ pub(crate) fn read(site: &OpenSite, layout: &Layout) -> Result<Given, Diagnostic
     let configured = strata_ansible::password_files(site.working_tree(), &layout.directory);
     files.extend(configured.iter().filter_map(|written| configured_file(written, layout)));
     let passwords = files.iter().map(|path| bytes_of(path)).collect::<Result<Vec<_>, _>>()?;
-    given.vault = (!passwords.is_empty()).then(|| Arc::new(Vault::new(passwords)));
+    given.vault = if passwords.is_empty() { None } else { Some(Arc::new(Vault::new(passwords))) };
     Ok(given)
 }
 
-/// Removes the `live@` of `live@password.txt`. As in Ansible, each password is tried on each text.
+/// Turns `live@password.txt` into `password.txt`. The label does not matter, because Ansible tries all passwords.
 fn without_label(path: &Path) -> PathBuf {
-    let unlabelled = path.to_str().and_then(|text| text.split_once('@')).filter(|_| !path.exists());
-    unlabelled.map_or_else(|| path.to_owned(), |(_, file)| file.into())
+    match path.to_str().and_then(|text| text.split_once('@')) {
+        Some((_, file)) if !path.exists() => file.into(),
+        _ => path.to_owned(),
+    }
 }
 
-/// Most clones lack the files that `ansible.cfg` names.
+/// Finds a password file that `ansible.cfg` names. Most clones lack it, so a missing file or a script is no error.
 fn configured_file(written: &str, layout: &Layout) -> Option<PathBuf> {
     let written = without_label(Path::new(written));
     let path = match written.strip_prefix("~").or(written.strip_prefix("$HOME")) {
@@ -54,7 +58,7 @@ fn configured_file(written: &str, layout: &Layout) -> Option<PathBuf> {
 #[cfg(unix)]
 fn is_script(path: &Path) -> bool {
     use std::os::unix::fs::PermissionsExt as _;
-    path.metadata().is_ok_and(|it| it.is_file() && it.permissions().mode() & 0o111 != 0)
+    path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
 }
 
 #[cfg(not(unix))]
@@ -72,7 +76,7 @@ fn unreadable(path: &Path, error: &std::io::Error) -> Diagnostics {
         .into()
 }
 
-/// Returns a name for the variables, and their text in YAML or JSON.
+/// Reads one argument of `-e`. Returns the name of its source for messages, and its variables as YAML or JSON.
 fn extra_variables(written: &str) -> Result<(String, Arc<str>), Diagnostics> {
     if let Some(file) = written.strip_prefix('@') {
         return Ok((file.to_owned(), strata_codec::decode(file, bytes_of(Path::new(file))?)?));
@@ -88,7 +92,7 @@ fn extra_variables(written: &str) -> Result<(String, Arc<str>), Diagnostics> {
     Ok((name, strata_site::records::json(&Value::map(words)).into()))
 }
 
-/// Reads a directory with a file for each host, or one file for all.
+/// Reads the facts of each host from a directory with a file for each. A single file is for all hosts, under the name `*`.
 fn facts_at(path: &Path) -> Result<BTreeMap<String, Map>, Diagnostics> {
     if !path.is_dir() {
         return Ok(BTreeMap::from([("*".to_owned(), facts_in(path)?)]));
@@ -108,17 +112,15 @@ fn facts_at(path: &Path) -> Result<BTreeMap<String, Map>, Diagnostics> {
 
 fn facts_in(file: &Path) -> Result<Map, Diagnostics> {
     let text = strata_codec::decode(&file.slashed(), bytes_of(file)?)?;
-    let facts = json::parse(&text).ok().and_then(|value| unwrapped(&value));
-    facts.ok_or_else(|| {
-        Diagnostic::error(
-            "facts-syntax",
-            format!("`{}` is no JSON object with facts", file.slashed()),
-        )
-        .hint("pass the directory of the cache `jsonfile`, or that of `ansible -m setup --tree`")
-        .into()
-    })
+    if let Some(facts) = json::parse(&text).ok().as_ref().and_then(unwrapped) {
+        return Ok(facts);
+    }
+    let message = format!("`{}` is no JSON object with facts", file.slashed());
+    let hint = "pass the directory of the cache `jsonfile`, or that of `ansible -m setup --tree`";
+    Err(Diagnostic::error("facts-syntax", message).hint(hint).into())
 }
 
+/// Takes the facts out of their envelope: `__payload__` in a cache, or `ansible_facts` in the output of `setup`.
 fn unwrapped(value: &Value) -> Option<Map> {
     let map = value.as_map()?;
     if let Some(payload) = map.get(Key::new("__payload__")) {
@@ -127,7 +129,7 @@ fn unwrapped(value: &Value) -> Option<Map> {
     map.get(Key::new("ansible_facts")).unwrap_or(value).as_map().cloned()
 }
 
-/// The cache wraps a value whose origin Ansible knows.
+/// Turns each `{"__ansible_type": …, "value": 1}` into `1`. The cache wraps a value like this to store its origin.
 fn untagged(value: &Value) -> Value {
     if let Some(map) = value.as_map() {
         return match map.get(Key::new("__ansible_type")).and(map.get(Key::new("value"))) {

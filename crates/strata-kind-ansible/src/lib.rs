@@ -1,4 +1,7 @@
 //! An Ansible project, as a kind of site.
+//!
+//! `find` finds the project, and `site` answers the commands about it. `strata-ansible` evaluates each host. `fleet` puts
+//! the results into the table that all commands read, and `diff` compares two revisions.
 
 #![allow(missing_docs, reason = "only other crates of Strata use most items")]
 

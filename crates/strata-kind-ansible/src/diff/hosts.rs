@@ -1,10 +1,14 @@
-//! Compares the groups, the roles and the values of one host.
+//! Compares the groups, the roles and the values of one host in two revisions, or of two hosts in one.
+//!
+//! A *scope* is one play, or one use of a role in a play. A *flaw* is a part of a value that Strata does not know, or for
+//! which Ansible fails. An unknown string stays as it is written, such as `{{ ansible_hostname }}`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_ansible::{Answer, Flaw, KeyChange, Project, ScopeId, Values};
+use strata_ansible::{Answer, Flaw, Host, KeyChange, Project, Values};
 use strata_files::{DiffSide, OldAndNew};
 use strata_site::AnyFleet;
+use strata_site::diff::change::edit_without_values;
 use strata_site::diff::{Change, DiffPaths, Edit, Kind, WHOLE_HOST};
 use strata_site::layers::LayeredFleet;
 use strata_site::model::{HostId, State};
@@ -15,13 +19,15 @@ use crate::fleet::{AnsibleForm, error_of};
 
 pub(super) struct HostComparison<'f> {
     pub fleets: OldAndNew<&'f LayeredFleet>,
+    /// The project behind each fleet.
     pub forms: OldAndNew<&'f AnsibleForm>,
     pub hosts: OldAndNew<HostId>,
+    /// The parts of the values that the user asks for.
     pub paths: DiffPaths<'f>,
 }
 
-/// The uses of each role, or of the plays' own tasks, by the role and the playbook.
-type Uses<'p> = BTreeMap<(Option<&'p str>, &'p str), Vec<ScopeId>>;
+/// How often each playbook runs each role on a host. The role `None` stands for the plays' own tasks.
+type Uses<'p> = BTreeMap<(Option<&'p str>, &'p str), usize>;
 
 impl HostComparison<'_> {
     pub(super) fn compare(&self) -> HostChanges {
@@ -34,24 +40,28 @@ impl HostComparison<'_> {
             return found;
         };
         let values = OldAndNew { old, new };
-        if self.compare_groups(&mut found) {
+        found.changes = self.compare_groups();
+        if !found.changes.is_empty() {
             found.keys.push(Key::new("group_names"));
         }
-        self.compare_roles(values, &mut found);
-        let has_other_roles = found.changes.iter().any(|change| !change.scopes.is_empty());
+        let of_roles = self.compare_roles(values);
+        let has_other_roles = !of_roles.is_empty();
+        found.changes.extend(of_roles);
 
         let project = &self.forms.new.project;
         let changes = self.forms.old.project.changed_keys(old, (project, new));
         found.keys.extend(changes.iter().map(|change| change.key));
         for change in &changes {
-            if !(has_other_roles && comes_with_role(change, values)) {
-                found.changes.extend(self.changes_of(change, &found.keys));
+            // The change of the role says enough about the variables that it brings.
+            if has_other_roles && comes_with_role(change, values) {
+                continue;
             }
+            found.changes.extend(self.changes_of(change, &found.keys));
         }
         found
     }
 
-    /// Adds a doubt for each unknown value that two different hosts have written alike. Each host has its own facts.
+    /// Adds a doubt for each unknown value that is written alike for two different hosts, because their facts may differ.
     pub(super) fn add_unknown_values(&self, found: &mut HostChanges) {
         let Some(values) = self.forms.new.values_of(self.hosts.new) else { return };
         for &key in values.keys.iter().filter(|key| !found.keys.contains(key)) {
@@ -68,57 +78,58 @@ impl HostComparison<'_> {
 
     /// Returns the edit of a host that only one side has, or that fails on some side.
     fn edit_of_whole_host(&self) -> Edit {
-        let is_in =
-            |side: DiffSide| self.forms[side].positions[self.hosts[side] as usize].is_some();
-        let failure = |side: DiffSide| {
+        let OldAndNew { old, new } = OldAndNew::from_fn(|side| {
             self.fleets[side].failure(self.hosts[side]).map_or(State::Missing, State::Failed)
-        };
-        let (old, new) = (failure(DiffSide::Old), failure(DiffSide::New));
-        if !is_in(DiffSide::New) {
-            Edit::whole(WHOLE_HOST, Kind::Removed, State::Missing, State::Missing)
-        } else if !is_in(DiffSide::Old) && new.error().is_none() {
-            Edit::whole(WHOLE_HOST, Kind::Added, State::Missing, State::Missing)
+        });
+        if self.host_on(DiffSide::New).is_none() {
+            edit_without_values(WHOLE_HOST, Kind::Removed)
+        } else if self.host_on(DiffSide::Old).is_none() && new.error().is_none() {
+            edit_without_values(WHOLE_HOST, Kind::Added)
         } else {
             Edit::of_failure(WHOLE_HOST, old, new)
         }
     }
 
-    /// Returns whether the groups differ.
-    fn compare_groups(&self, found: &mut HostChanges) -> bool {
-        let groups_on = |side: DiffSide| {
-            let form = self.forms[side];
-            let position = form.positions[self.hosts[side] as usize];
-            position
-                .iter()
-                .flat_map(|position| &form.project.hosts()[*position].groups)
-                .collect::<BTreeSet<_>>()
-        };
-        let (old, new) = (groups_on(DiffSide::Old), groups_on(DiffSide::New));
-        for group in old.symmetric_difference(&new) {
-            let kind = if new.contains(group) { Kind::Added } else { Kind::Removed };
-            found.changes.push(named_change(&format!("group {group}"), kind));
-        }
-        old != new
+    /// Returns the host as the inventory of one side has it.
+    fn host_on(&self, side: DiffSide) -> Option<&Host> {
+        let form = self.forms[side];
+        Some(&form.project.hosts()[form.positions[self.hosts[side] as usize]?])
     }
 
-    fn compare_roles(&self, values: OldAndNew<&Values>, found: &mut HostChanges) {
+    /// Lists the groups that the host joins or leaves.
+    fn compare_groups(&self) -> Vec<Change> {
+        let groups_on =
+            |side| self.host_on(side).map_or_default(|host| BTreeSet::from_iter(&host.groups));
+        let OldAndNew { old, new } = OldAndNew::from_fn(groups_on);
+        let mut changes = Vec::new();
+        for group in old.symmetric_difference(&new) {
+            let kind = if new.contains(group) { Kind::Added } else { Kind::Removed };
+            changes.push(named_change(&format!("group {group}"), kind));
+        }
+        changes
+    }
+
+    /// Lists the roles that a playbook runs more or less often. A role is new or gone only if one side never runs it.
+    fn compare_roles(&self, values: OldAndNew<&Values>) -> Vec<Change> {
+        let mut changes = Vec::new();
         let old = uses_of(&self.forms.old.project, values.old);
         let new = uses_of(&self.forms.new.project, values.new);
         let has_role = |uses: &Uses<'_>, role| uses.keys().any(|(other, _)| *other == role);
         for entry @ (role, playbook) in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
             let kind = match (old.get(entry), new.get(entry)) {
-                (Some(before), Some(after)) if before.len() == after.len() => continue,
+                (Some(before), Some(after)) if before == after => continue,
                 (None, _) if role.is_none() || !has_role(&old, *role) => Kind::Added,
                 (_, None) if role.is_none() || !has_role(&new, *role) => Kind::Removed,
                 _ => Kind::Changed,
             };
             let name = role.map_or_else(|| "tasks".to_owned(), |role| format!("role {role}"));
             let scopes = BTreeSet::from([format!("in {playbook}")]);
-            found.changes.push(Change { scopes, ..named_change(&name, kind) });
+            changes.push(Change { scopes, ..named_change(&name, kind) });
         }
+        changes
     }
 
-    /// `keys` are all variables that differ.
+    /// Shows how one variable differs, or returns a doubt if both sides look alike. `keys` are all variables that differ.
     fn changes_of(&self, change: &KeyChange, keys: &[Key]) -> Vec<Change> {
         let name = change.key.to_string();
         let old = self.state(DiffSide::Old, change.key, change.old.as_ref());
@@ -138,14 +149,10 @@ impl HostComparison<'_> {
                 return vec![Change::doubtful(&name, &name, &reason, location)];
             }
         }
-        let mut changes = Change::located(
-            edits,
-            OldAndNew { old: &self.fleets.old.sources, new: &self.fleets.new.sources },
-        );
+        let mut changes = Change::located(edits, self.fleets.map(|fleet| &*fleet.sources));
+        let project = &self.forms.new.project;
         for own in &mut changes {
-            own.scopes.extend(
-                change.scopes.iter().map(|scope| self.forms.new.project.describe(*scope, false)),
-            );
+            own.scopes.extend(change.scopes.iter().map(|scope| project.describe(*scope, false)));
         }
         changes
     }
@@ -169,24 +176,19 @@ impl HostComparison<'_> {
 
 /// Finds an unknown part of a value. A value of Vault is left out, because Strata compares its encrypted text.
 fn unknown_part(answer: &Answer) -> Option<&Flaw> {
-    for flaw in &answer.flaws {
-        let part = flaw.path.get(&answer.value);
-        if part.is_none_or(|part| part.marks() == Marks::NONE) {
-            return Some(flaw);
-        }
-    }
-    None
+    let is_plain = |part: &Value| part.marks() == Marks::NONE;
+    answer.flaws.iter().find(|flaw| flaw.path.get(&answer.value).is_none_or(is_plain))
 }
 
 fn uses_of<'p>(project: &'p Project, values: &Values) -> Uses<'p> {
     let mut uses = Uses::new();
     for scope in values.scopes() {
-        uses.entry((project.role_of(scope), project.playbook_of(scope))).or_default().push(scope);
+        *uses.entry((project.role_of(scope), project.playbook_of(scope))).or_default() += 1;
     }
     uses
 }
 
-/// Whether a variable comes or goes with a role that the other side lacks, at least in some plays. The line of the role says enough.
+/// Whether a variable comes or goes with a role that the other side lacks, at least in some plays.
 fn comes_with_role(change: &KeyChange, values: OldAndNew<&Values>) -> bool {
     let (answer, own, other) = match (&change.old, &change.new) {
         (None, Some(answer)) => (answer, values.new, values.old),
@@ -194,11 +196,8 @@ fn comes_with_role(change: &KeyChange, values: OldAndNew<&Values>) -> bool {
         _ => return false,
     };
     let defines_it = |level: &&strata_ansible::Level| {
-        level
-            .layer
-            .values
-            .entry(change.key)
-            .is_some_and(|entry| entry.key_origin == answer.definition)
+        let entry = level.layer.values.entry(change.key);
+        entry.is_some_and(|entry| entry.key_origin == answer.definition)
     };
     let Some(level) = own.levels.iter().find(defines_it) else { return false };
     let is_error = answer.flaws.iter().any(|flaw| flaw.is_error);
@@ -206,17 +205,15 @@ fn comes_with_role(change: &KeyChange, values: OldAndNew<&Values>) -> bool {
     level.is_of_role() && !is_error && (is_new_file || !change.scopes.is_empty())
 }
 
-/// Returns an edit for each value of Vault that has another text now. Both sides look alike without it.
+/// Returns an edit for each value of Vault whose encrypted text differs. Comparing the values does not show that.
 fn edits_of_secrets(name: &str, old: &Answer, new: &Answer) -> Vec<Edit> {
     let mut edits = Vec::new();
     for OldAndNew { old: before, new: flaw } in new.secrets_changed_since(old) {
         let secret = |origin| State::Value(Value::NULL.marked(Marks::SENSITIVE).at(origin));
         let path =
             if flaw.path.is_empty() { name.to_owned() } else { format!("{name}.{}", flaw.path) };
-        edits.push(Edit {
-            path,
-            ..Edit::whole(name, Kind::Changed, secret(before.origin), secret(flaw.origin))
-        });
+        let edit = Edit::whole(name, Kind::Changed, secret(before.origin), secret(flaw.origin));
+        edits.push(Edit { path, ..edit });
     }
     edits
 }

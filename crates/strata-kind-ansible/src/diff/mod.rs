@@ -1,7 +1,12 @@
 //! Compares two revisions of an Ansible project.
 //!
-//! `revisions` reads both sides and pairs their hosts. `hosts` compares their values, groups and roles, and `reach` what
-//! their tasks read and do. `rendered` and `tasks` show the differences, and `files` accounts for each changed file.
+//! 1. `revisions` reads both sides, pairs their hosts, and calls [`diff`] for the other steps.
+//! 2. `hosts` compares the values, the groups and the roles of each host.
+//! 3. `reach` finds the tasks that differ for each host, and `files` accounts for each changed file.
+//! 4. `rendered` and `tasks` show how these tasks differ, and `runs` writes the commands for `--to-plan`.
+//!
+//! A host has two numbers. Its *position* is its index in the project of one revision. Its [`HostId`] is its index among
+//! the selected hosts, and is the same on both sides. A *scope* is one play, or one use of a role in a play.
 
 mod files;
 mod gaps;
@@ -19,6 +24,7 @@ use strata_ansible::{ChangedFiles, Comparison, RunChanges, ScopeId, Values};
 use strata_files::gitignore::is_ignored_and_absent;
 use strata_files::{OldAndNew, path};
 use strata_repository::DiffRequest;
+use strata_site::diff::change::edit_without_values;
 use strata_site::diff::hiding::moved_in_layers;
 use strata_site::diff::tally::{ChangeOfHosts, Tally};
 use strata_site::diff::{
@@ -28,7 +34,7 @@ use strata_site::diff::{
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::files::add_untracked;
 use strata_site::layers::diff::{WantedKeys, diff_data_files};
-use strata_site::model::{HostId, State, parallel};
+use strata_site::model::{HostId, host_name, parallel};
 use strata_value::Key;
 
 use crate::ABOUT;
@@ -45,7 +51,7 @@ struct HostChanges {
     keys: Vec<Key>,
     /// The scopes of the new side whose tasks differ, or may.
     scopes: BTreeSet<ScopeId>,
-    /// Whether any of its scopes may do something else now.
+    /// Whether the change may affect all scopes of the host, and not only `scopes`.
     is_of_all_scopes: bool,
 }
 
@@ -53,7 +59,7 @@ struct HostChanges {
 struct Side<'f> {
     fleet: &'f LayeredFleet,
     form: &'f AnsibleForm,
-    /// For each position in the project, its host in the diff.
+    /// The id of the selected host at each position.
     hosts: HashMap<usize, HostId>,
 }
 
@@ -74,32 +80,28 @@ fn diff(
     let sides = OldAndNew { old, new };
     let paths = ledger.value_paths;
     let all_hosts = fleets.new.all_hosts();
+    let forms = sides.as_ref().map(|side| side.form);
     let mut of_hosts = parallel::map_deep(&all_hosts, |host| {
-        let forms = OldAndNew { old: sides.old.form, new: sides.new.form };
         HostComparison { fleets, forms, hosts: OldAndNew::same(*host), paths }.compare()
     });
-    keep_wanted(&mut of_hosts, is_wanted);
+    for of_host in &mut of_hosts {
+        keep_wanted(&mut of_host.changes, is_wanted);
+    }
 
-    let comparison = Comparison::new(sides.as_ref().map(|side| &side.form.project));
+    let comparison = Comparison::new(forms.map(|form| &form.project));
     let of_tasks = reach::compare_tasks(&sides, &comparison, &of_hosts);
     let none = RunChanges::default();
     let tasks_of =
-        |host: HostId| sides.new.form.positions[host as usize].map_or(&none, |at| &of_tasks[at]);
+        |host: HostId| forms.new.positions[host as usize].map_or(&none, |at| &of_tasks[at]);
+    // A play is unplaced if only a run can tell its hosts, as for a group that `add_host` makes.
     let (unplaced, read_by_unplaced) = comparison.of_unplaced_plays();
-    let shows_files = is_wanted.is_none() && !sides.new.form.selection.is_given();
+    let shows_files = is_wanted.is_none() && !forms.new.selection.is_given();
 
-    // The account takes only the paths that are still open.
     let mut remainders = Vec::new();
     if let Some(changes) = ledger.changes() {
-        let mut account = files::Account {
-            sides: &sides,
-            comparison: &comparison,
-            of_hosts: &of_hosts,
-            changes,
-            errors: Vec::new(),
-        };
-        account.close_files(files, &mut ledger);
-        remainders = account.errors;
+        let account = files::FileAccount { sides: &sides, comparison: &comparison, files, changes };
+        let edited = account.close_files(&mut ledger);
+        remainders = account.new_errors(&edited, &of_hosts);
         add_untracked(fleets.new, changes, &mut ledger);
     }
     for cause in unplaced.causes.keys() {
@@ -109,23 +111,20 @@ fn diff(
     for (host, found) in (0..).zip(&mut of_hosts) {
         reach.add(host, tasks_of(host), found, &mut ledger);
     }
-    let resources = shows_files.then(|| {
+    let mut resources = None;
+    if shows_files {
         let root = ledger.changes().map_or("", |changes| &changes.root);
         let shown = RunComparison::new(&sides, root);
         let changes = parallel::map_deep(&all_hosts, |&host| {
             shown.changes_of(tasks_of(host), &of_hosts[host as usize])
         });
-        let tally = fold::fold(tally_of(changes), 2, |host| name_variables(&sides.new, host));
-        groups_of_resources(
-            tally,
-            Some(&fleets.new.hosts.iter().map(strata_site::host_name).collect::<Vec<_>>()),
-        )
-    });
+        let names: Vec<_> = fleets.new.hosts.iter().map(host_name).collect();
+        resources = Some(groups_of_resources(folded(changes, &sides.new), Some(&names)));
+    }
     let runs = if request.wants_plans { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
 
     let groups = GroupCollector::default();
-    let tally = tally_of(of_hosts.into_iter().map(|of_host| of_host.changes).collect());
-    groups.add(fold::fold(tally, 2, |host| name_variables(&sides.new, host)));
+    groups.add(folded(of_hosts.into_iter().map(|of_host| of_host.changes), &sides.new));
     let mut found = groups.finish();
     found.remainders = remainders;
     found.resources = resources;
@@ -133,7 +132,7 @@ fn diff(
     (Diff { about: ABOUT, ..ledger.settle(found) }, runs)
 }
 
-/// Compares the two hosts of a fleet.
+/// Compares the values, the groups and the roles of two hosts. They are the only hosts of the fleet.
 pub(crate) fn diff_pair(
     fleet: &LayeredFleet,
     is_wanted: WantedKeys<'_>,
@@ -141,22 +140,21 @@ pub(crate) fn diff_pair(
 ) -> Diff {
     let form = fleet.form().expect("a broken project has no hosts to compare");
     let hosts = OldAndNew { old: 0, new: 1 };
-    let fleets = OldAndNew { old: fleet, new: fleet };
-    let comparison =
-        HostComparison { fleets, forms: OldAndNew { old: form, new: form }, hosts, paths };
+    let comparison = HostComparison {
+        fleets: OldAndNew::same(fleet),
+        forms: OldAndNew::same(form),
+        hosts,
+        paths,
+    };
     let mut found = comparison.compare();
     comparison.add_unknown_values(&mut found);
-    let mut of_hosts = vec![found];
-    keep_wanted(&mut of_hosts, is_wanted);
-    let changes = tally_of(vec![of_hosts.remove(0).changes])
-        .into_sorted()
-        .into_iter()
-        .map(|tallied| tallied.change);
+    keep_wanted(&mut found.changes, is_wanted);
+    let changes = tally_of([found.changes]).into_sorted().into_iter().map(|tallied| tallied.change);
     Diff { about: ABOUT, ..Diff::of_changes(changes.collect()) }
 }
 
 impl<'f> Side<'f> {
-    /// Returns `None` if the project is broken.
+    /// Evaluates all hosts on all cores, also the ones that are not selected. Returns `None` if the project is broken.
     fn of(fleet: &'f LayeredFleet) -> Option<Self> {
         let form: &AnsibleForm = fleet.form()?;
         let positions: Vec<_> = (0..form.project.hosts().len()).collect();
@@ -168,21 +166,19 @@ impl<'f> Side<'f> {
         Some(Self { fleet, form, hosts })
     }
 
-    /// Writes the identity of a file as locations have it.
-    fn path_of(&self, identity: &str) -> String {
-        path::from_directory(&self.fleet.files.identity("."), identity)
-    }
-
-    /// Whether the machine of a run may have a file at one of some places, since git ignores it or has it elsewhere.
-    fn has_ignored(&self, root: &str, places: &[String]) -> bool {
+    /// Whether a file that seems to be missing may exist where Ansible runs: git ignores it, or it is in a submodule.
+    ///
+    /// `places` are the paths at which Ansible looks for the file, and `root` is the top of the repository.
+    fn may_exist_elsewhere(&self, root: &str, places: &[String]) -> bool {
         let files = &*self.fleet.files;
-        let modules = files.read(&path::join(root, ".gitmodules"), 1 << 20).ok().flatten();
-        let modules = String::from_utf8_lossy(modules.as_deref().unwrap_or_default());
-        let modules = modules.lines().filter_map(|line| line.trim().strip_prefix("path = "));
-        let modules: Vec<_> = modules.map(|module| path::join(root, module)).collect();
-        places.iter().map(|place| path::join(&files.identity("."), place)).any(|place| {
+        let config = files.read(&path::join(root, ".gitmodules"), 1 << 20).ok().flatten();
+        let config = String::from_utf8_lossy(config.as_deref().unwrap_or_default());
+        let submodules = config.lines().filter_map(|line| line.trim().strip_prefix("path = "));
+        let submodules: Vec<_> = submodules.map(|module| path::join(root, module)).collect();
+        places.iter().any(|place| {
+            let place = path::join(&files.identity("."), place);
             is_ignored_and_absent(files, root, &place)
-                || modules.iter().any(|it| path::below(it, &place).is_some())
+                || submodules.iter().any(|module| path::below(module, &place).is_some())
         })
     }
 
@@ -191,25 +187,26 @@ impl<'f> Side<'f> {
     }
 }
 
-/// Keeps the changes of some variables, and those of whole hosts.
-fn keep_wanted(of_hosts: &mut [HostChanges], is_wanted: WantedKeys<'_>) {
+/// Keeps the changes of the variables that `--key` selects, and the changes of the whole host.
+fn keep_wanted(changes: &mut Vec<Change>, is_wanted: WantedKeys<'_>) {
     let Some(is_wanted) = is_wanted else { return };
-    for of_host in of_hosts {
-        of_host.changes.retain(|Change { edit, .. }| {
-            edit.key == WHOLE_HOST || !edit.is_of_file && is_wanted(&edit.key)
-        });
-    }
+    changes.retain(|Change { edit, .. }| {
+        edit.key == WHOLE_HOST || (!edit.is_of_file && is_wanted(&edit.key))
+    });
 }
 
-/// Returns the names of a host, so that edits which differ only by those become one.
-fn name_variables(side: &Side<'_>, host: HostId) -> Vec<fold::Variable<'static>> {
-    let Some(position) = side.form.positions[host as usize] else { return Vec::new() };
-    let name = &side.form.project.hosts()[position].limit;
-    let short_name = name.split('.').next().unwrap_or(name);
-    vec![("inventory_hostname", name.clone()), ("inventory_hostname_short", short_name.to_owned())]
+/// Like [`tally_of`], but also joins the changes that differ only by the names of their hosts.
+fn folded(of_hosts: impl IntoIterator<Item = Vec<Change>>, side: &Side<'_>) -> Tally {
+    fold::fold(tally_of(of_hosts), 2, |host| {
+        let Some(position) = side.form.positions[host as usize] else { return Vec::new() };
+        let name = &side.form.project.hosts()[position].limit;
+        let short = name.split('.').next().unwrap_or(name);
+        vec![("inventory_hostname", name.clone()), ("inventory_hostname_short", short.to_owned())]
+    })
 }
 
-fn tally_of(of_hosts: Vec<Vec<Change>>) -> Tally {
+/// Joins the equal changes of different hosts. `of_hosts` has the changes of each host, in the order of their ids.
+fn tally_of(of_hosts: impl IntoIterator<Item = Vec<Change>>) -> Tally {
     let mut tally = Tally::default();
     for (host, of_host) in (0..).zip(of_hosts) {
         for (position, change) in of_host.into_iter().enumerate() {
@@ -221,8 +218,5 @@ fn tally_of(of_hosts: Vec<Vec<Change>>) -> Tally {
 
 /// Returns the change of something that has no value, such as a file or a role.
 fn named_change(name: &str, kind: Kind) -> Change {
-    Change::new(Edit {
-        is_of_file: true,
-        ..Edit::whole(name, kind, State::Missing, State::Missing)
-    })
+    Change::new(Edit { is_of_file: true, ..edit_without_values(name, kind) })
 }

@@ -1,10 +1,15 @@
-//! Decides whom a change reaches, from what the tasks of each host read and do.
+//! Decides which hosts a change reaches, from what the tasks of each host read and do.
+//!
+//! `strata-ansible` compares the tasks of a host, and names the *causes* of their differences: changed files, and inputs
+//! such as `groups`. This file turns each cause into a change of the host, and tells the ledger how far the host was
+//! compared. The *identity* of a file is its path with all links resolved.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use strata_ansible::{ChangedFiles, Comparison, RunChanges};
+use strata_ansible::{ChangedFiles, Comparison, RunChanges, Selection, fits};
 use strata_files::OldAndNew;
+use strata_files::path::from_directory;
 use strata_site::diff::ledger::HostEvidence;
 use strata_site::diff::{Change, Gap, Kind, Ledger, WHOLE_HOST};
 use strata_site::model::{HostId, parallel};
@@ -13,7 +18,10 @@ use strata_value::Key;
 use super::{HostChanges, Side, named_change};
 use crate::{hosts_of, position_of};
 
-/// Compares the tasks of all hosts of the new side, by position. One may set what another reads, so the diff needs all.
+/// Compares the tasks of all hosts of the new project, selected or not. The result is in the order of that project.
+///
+/// One host may read what the tasks of another set, through `hostvars`. So this repeats until it
+/// finds no further variable that a task sets differently.
 pub(super) fn compare_tasks(
     sides: &OldAndNew<Side<'_>>,
     comparison: &Comparison<'_>,
@@ -23,11 +31,14 @@ pub(super) fn compare_tasks(
     loop {
         let runs = parallel::map_deep(&hosts, |(position, host)| {
             let Some(new) = sides.new.values_at(*position) else { return RunChanges::default() };
-            let old =
-                position_of(&sides.old.form.project, host).and_then(|it| sides.old.values_at(it));
-            let Some(old) = old else { return comparison.of_new_host(new) };
-            let found = sides.new.hosts.get(position).map(|host| &of_hosts[*host as usize]);
-            let keys = found.iter().flat_map(|found| &found.keys).map(Key::to_string).collect();
+            let old_position = position_of(&sides.old.form.project, host);
+            let Some(old) = old_position.and_then(|position| sides.old.values_at(position)) else {
+                return comparison.of_new_host(new);
+            };
+            let mut keys = BTreeSet::new();
+            if let Some(&id) = sides.new.hosts.get(position) {
+                keys.extend(of_hosts[id as usize].keys.iter().map(Key::to_string));
+            }
             comparison.of_host(OldAndNew { old, new }, &keys)
         });
         if !comparison.share_facts(runs.iter()) {
@@ -36,17 +47,18 @@ pub(super) fn compare_tasks(
     }
 }
 
-/// Adds the files and the inputs that reach each host to its changes.
+/// Adds the causes to the changes of each host.
 pub(super) struct Reach<'r, 'f> {
     pub sides: &'r OldAndNew<Side<'f>>,
     pub files: &'r ChangedFiles,
-    /// The variables that the plays read whose hosts only a run can tell.
+    /// The variables that some play reads, if only a run can tell the hosts of that play.
     pub read_by_unplaced: Vec<String>,
     /// Whether to list the changed files of each host. If not, as with `--key` or `--role`, they are gaps.
     pub shows_files: bool,
 }
 
 impl Reach<'_, '_> {
+    /// Adds the causes in `run` to the changes `found` for a host, and closes the host in the ledger.
     pub(super) fn add(
         &self,
         host: HostId,
@@ -54,24 +66,24 @@ impl Reach<'_, '_> {
         found: &mut HostChanges,
         ledger: &mut Ledger<'_>,
     ) {
-        let mut lines = Vec::new();
+        // Each cause has its change, and an identity if it is a file.
+        let mut causes = Vec::new();
         for (cause, effect) in &run.causes {
             let mut change = self.change_of(&cause.name, cause.identity.as_deref());
             change.edit.doubt.clone_from(&effect.doubt);
-            // A playbook need not name itself.
-            change
-                .scopes
-                .extend(effect.scopes.iter().filter(|scope| **scope != cause.name).cloned());
-            lines.push((cause.identity.as_deref(), change));
+            change.scopes.clone_from(&effect.scopes);
+            // A changed playbook need not name itself as its scope.
+            change.scopes.remove(&cause.name);
+            causes.push((cause.identity.as_deref(), change));
         }
-        // A variable such as `ansible_user` changes how any task runs, and an encrypted file may.
+        // A variable such as `ansible_user` changes how any task runs.
         found.is_of_all_scopes |=
             found.keys.iter().any(|key| key.to_string().starts_with("ansible_"));
         let mut evidence = self.evidence(run, found);
         let encrypted = self.encrypted_files_of(host);
         if !encrypted.is_empty() {
-            // Its own doubt covers all others.
-            lines.retain(|(_, change)| change.edit.doubt.is_none());
+            // An encrypted file may set any variable, so the doubt about that file replaces all other doubts.
+            causes.retain(|(_, change)| change.edit.doubt.is_none());
             found.changes.retain(|change| change.edit.doubt.is_none());
             found.is_of_all_scopes = true;
             if !matches!(evidence, HostEvidence::Values) {
@@ -79,27 +91,28 @@ impl Reach<'_, '_> {
             }
         }
         for identity in encrypted {
-            let mut change = self.change_of(&self.sides.new.path_of(identity), Some(identity));
+            let path = from_directory(&self.sides.new.fleet.files.identity("."), identity);
+            let mut change = self.change_of(&path, Some(identity));
             change.edit.doubt = Some("it is encrypted".to_owned());
-            lines.push((Some(identity), change));
+            causes.push((Some(identity), change));
         }
         found.scopes.extend(&run.scopes);
         if !self.shows_files {
-            for identity in lines.iter().filter_map(|(identity, _)| *identity) {
+            for identity in causes.iter().filter_map(|(identity, _)| *identity) {
                 ledger.leave_open(identity, Gap::OTHER_FILE);
             }
             return ledger.close_host(host);
         }
-        found.changes.extend(lines.into_iter().map(|(_, change)| change));
+        found.changes.extend(causes.into_iter().map(|(_, change)| change));
         ledger.close_host_with(host, evidence);
     }
 
+    /// Says what the changed values of a host do: they count as changes, have an unknown effect, or have none.
     fn evidence(&self, run: &RunChanges, found: &HostChanges) -> HostEvidence {
         let is_of_host =
             |change: &Change| change.edit.key == WHOLE_HOST || change.edit.kind == Kind::Fails;
         // Without a playbook, the values are all that there is to compare.
-        let has_plays =
-            self.sides.new.form.project.has_scope(&strata_ansible::Selection::default());
+        let has_plays = self.sides.new.form.project.has_scope(&Selection::default());
         if run.is_certain
             || found.is_of_all_scopes
             || !has_plays
@@ -107,9 +120,8 @@ impl Reach<'_, '_> {
         {
             return HostEvidence::Values;
         }
-        let may_be_read = |key: &Key| {
-            self.read_by_unplaced.iter().any(|it| strata_ansible::fits(it, &key.to_string()))
-        };
+        let may_be_read =
+            |key: &Key| self.read_by_unplaced.iter().any(|name| fits(name, &key.to_string()));
         if run.has_differences || !run.has_tasks || found.keys.iter().any(may_be_read) {
             return HostEvidence::UnknownEffect;
         }
@@ -117,20 +129,19 @@ impl Reach<'_, '_> {
         HostEvidence::Catalogs { idle_keys: Arc::new(idle_keys.collect()) }
     }
 
-    /// Lists the identities of the changed files that a host loads in both revisions, and that either cannot decrypt.
+    /// Lists the identities of the changed files of Vault that a host loads in either revision, and that Strata cannot decrypt.
     fn encrypted_files_of(&self, host: HostId) -> BTreeSet<&str> {
         let values = self.sides.as_ref().map(|side| side.form.values_of(host));
         let (Some(old), Some(new)) = (values.old, values.new) else { return BTreeSet::new() };
         let layers = old.levels.iter().chain(&new.levels).map(|level| &level.layer);
-        let files =
-            layers.filter(|layer| layer.is_encrypted).filter_map(|it| self.files.get(&it.file));
-        files.map(|file| file.identity.as_str()).collect()
+        let encrypted = layers.filter(|layer| layer.is_encrypted);
+        encrypted.filter_map(|layer| Some(self.files.get(&layer.file)?.identity.as_str())).collect()
     }
 
+    /// Returns the change for a cause. Only a file, which has an `identity`, can be added or removed.
     fn change_of(&self, name: &str, identity: Option<&str>) -> Change {
-        let exists =
-            self.sides.as_ref().map(|side| identity.is_none_or(|it| side.fleet.files.exists(it)));
-        let kind = match (exists.old, exists.new) {
+        let exists = |side: &Side<'_>| identity.is_none_or(|file| side.fleet.files.exists(file));
+        let kind = match (exists(&self.sides.old), exists(&self.sides.new)) {
             (false, true) => Kind::Added,
             (true, false) => Kind::Removed,
             _ => Kind::Changed,

@@ -1,4 +1,7 @@
-//! Compares two revisions of an Ansible project. Each has its own inventories, and so its own hosts.
+//! Reads two revisions of an Ansible project for `strata diff`, and passes them to [`super::diff`].
+//!
+//! Each revision has its own inventories, so the diff covers the hosts of both. A *layout* says where the inventories
+//! and the playbooks of a project are.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,6 +24,7 @@ use crate::site::{AnsibleSite, in_inventory, note_of_guess};
 use crate::{fleet_of, hosts_of, position_of, read_project};
 
 impl AnsibleSite {
+    /// Compares the selected hosts in two revisions.
     pub(crate) fn compare(
         &self,
         site: &OpenSite,
@@ -38,9 +42,9 @@ impl AnsibleSite {
         let layouts = [(old_layout?, &readings.old), (new_layout?, &readings.new)];
         let mut projects =
             parallel::map_deep(&layouts, |(layout, reading)| read_project(layout, reading));
-        let mut new = projects.remove(1);
-        let old = projects.remove(0);
-        // A broken file may no longer look like an inventory or a playbook. It must still fail.
+        let mut new = projects.pop().expect("there is a project for each side");
+        let old = projects.pop().expect("there is a project for each side");
+        // A broken file may no longer look like an inventory or a playbook. To report its error, read it as one anyway.
         let lost = new.inputs_lost_since(&old);
         if !lost.is_empty() {
             let [_, (mut layout, reading)] = layouts;
@@ -49,7 +53,7 @@ impl AnsibleSite {
         }
 
         let all = hosts_of_both(&old, &new);
-        // With neither side to compare, a gate that passes would claim too much.
+        // A new error shows as a change of the old hosts. If there are none, or they fail too, the command must fail.
         if (all.is_empty() || old.errors().has_errors()) && new.errors().has_errors() {
             return Err(with_notes(new.errors().clone(), &readings.new.sources));
         }
@@ -66,9 +70,11 @@ impl AnsibleSite {
             new: Arc::new(fleet_of(new, &self.selection, &readings.new, &hosts)),
         };
         let (diff, runs) = super::diff(fleets.as_ref().map(Arc::as_ref), &files, ledger, request);
-        // The assumptions matter only to a result that rests on them.
+        // These notes say what Strata has assumed. They matter only if something differs.
         let mut notes = Vec::new();
-        if let Some(form) = fleets.new.form::<AnsibleForm>().filter(|_| !diff.is_empty()) {
+        if !diff.is_empty()
+            && let Some(form) = fleets.new.form::<AnsibleForm>()
+        {
             notes.extend(form.project.note_of_encrypted_files());
             notes.extend(form.project.notes());
         }

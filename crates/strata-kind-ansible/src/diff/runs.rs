@@ -1,4 +1,6 @@
-//! Chooses the playbooks that show a diff on the real hosts.
+//! Writes the commands that `strata diff --to-plan` prints: the runs of playbooks that show a diff on the real hosts.
+//!
+//! An example is `ansible-playbook site.yml -i live --check --diff --limit web1,web2`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -11,16 +13,14 @@ use strata_value::Value;
 
 use super::{HostChanges, Side};
 
-/// One run of `ansible-playbook`. Its paths are those of the project's files.
-#[derive(Debug)]
+/// One run of `ansible-playbook`. Its paths start at Strata's working directory.
 pub(super) struct PlaybookRun {
     /// Where Ansible runs.
     directory: String,
-    /// The playbook.
     playbook: String,
     /// The sources for `-i`. There are none if `ansible.cfg` names them.
     inventory: Vec<String>,
-    /// The `NAME=VALUE` for `-e`, if a pattern needs one to have the hosts.
+    /// The `NAME=VALUE` for `-e`, if a play such as `hosts: app_{{ stage }}` needs one to select the hosts.
     extra_variable: Option<String>,
     /// The hosts and groups for `--limit`.
     limit: Vec<String>,
@@ -29,17 +29,18 @@ pub(super) struct PlaybookRun {
 /// Linux takes 128 KiB for one argument, and a whole line may be the argument of `sh -c`.
 const MAX_LIMIT_BYTES: usize = 30_000;
 
+/// Lists a run for each playbook with a play or a role that changes for some host, limited to those hosts.
 pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<PlaybookRun> {
     let project = &side.form.project;
     let mut limits: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
     for (of_host, position) in of_hosts.iter().zip(&side.form.positions) {
-        let Some((position, values)) =
-            position.and_then(|position| Some((position, side.values_at(position)?)))
-        else {
-            continue;
-        };
-        let all_scopes = values.scopes().filter(|_| of_host.is_of_all_scopes);
-        for scope in all_scopes.chain(of_host.scopes.iter().copied()) {
+        let Some(position) = *position else { continue };
+        let Some(values) = side.values_at(position) else { continue };
+        let mut scopes = of_host.scopes.clone();
+        if of_host.is_of_all_scopes {
+            scopes.extend(values.scopes());
+        }
+        for scope in scopes {
             let run = (
                 project.sources_of(position),
                 project.playbook_of(scope),
@@ -64,6 +65,7 @@ pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<Playboo
     runs
 }
 
+/// Splits the names of hosts into lists that each fit into one `--limit`.
 fn in_parts(names: BTreeSet<String>) -> Vec<Vec<String>> {
     let mut parts = Vec::new();
     let mut part = Vec::new();
@@ -76,7 +78,9 @@ fn in_parts(names: BTreeSet<String>) -> Vec<Vec<String>> {
             bytes = 0;
         }
     }
-    parts.extend((!part.is_empty()).then_some(part));
+    if !part.is_empty() {
+        parts.push(part);
+    }
     parts
 }
 
@@ -107,6 +111,7 @@ impl PlaybookRun {
         if matches!(&self.limit[..], [name] if name.contains([':', ' '])) {
             limit.push(',');
         }
+        // A value that starts with `-` would be taken for an option.
         let separator = if limit.trim_start_matches('\'').starts_with('-') { '=' } else { ' ' };
         let _ = write!(command, " --check --diff --limit{separator}{limit}");
         if self.directory == "." {
@@ -116,20 +121,19 @@ impl PlaybookRun {
         }
     }
 
-    /// Writes a path as Ansible finds it from its directory, and so that it is no option.
+    /// Rewrites a path to start at the directory where Ansible runs. A leading `./` keeps it from looking like an option.
     fn path_in(&self, path: &str) -> String {
         let path = from_directory(&self.directory, path);
         if path.starts_with('-') { format!("./{path}") } else { path }
     }
 
+    /// Returns the parts of the command, for JSON.
     fn record(&self) -> Value {
+        let inventory = self.inventory.iter().map(|source| Value::string(self.path_in(source)));
         record([
             ("directory", Value::string(&self.directory)),
             ("playbook", Value::string(self.path_in(&self.playbook))),
-            (
-                "inventory",
-                list_of(self.inventory.iter().map(|source| Value::string(self.path_in(source)))),
-            ),
+            ("inventory", list_of(inventory)),
             ("extra_variable", self.extra_variable.as_ref().map_or(Value::NULL, Value::string)),
             ("limit", list_of(self.limit.iter().map(Value::string))),
         ])

@@ -1,5 +1,10 @@
-//! Compares the tasks of one host by their arguments there. Tasks that write a file show that instead.
+//! Compares the tasks of one host by their evaluated arguments. `rendered` compares the tasks that write a file.
+//!
+//! Tasks have no ids, so this first drops the pairs that do the same, and then finds an old version for each new task.
+//! The `attributes` of a task are its module, which comes first, and its arguments. Its `digest` is a hash of the known
+//! parts, and its `symbol` is a hash of the unknown parts.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use strata_ansible::EvaluatedTask;
@@ -8,33 +13,27 @@ use strata_site::diff::attributes;
 use strata_site::diff::change::edit_without_values;
 use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::{Change, Edit, Kind};
-use strata_site::model::Location;
 
-use super::rendered::{FORMS, RunComparison, UNKNOWN_PART};
+use super::rendered::{FORMS, ResourceComparison, UNKNOWN_PART, resource_change};
 
-impl RunComparison<'_, '_> {
-    /// `causes` are the host's changes of variables, roles and source files.
-    pub(super) fn compare_tasks(
-        &self,
-        mut tasks: OldAndNew<Vec<EvaluatedTask>>,
-        causes: &[Change],
-    ) -> Vec<Change> {
-        let all = tasks.clone();
+impl ResourceComparison<'_, '_> {
+    pub(super) fn compare_tasks(&self, all: &OldAndNew<Vec<EvaluatedTask>>) -> Vec<Change> {
+        let mut tasks = all.clone();
         // A task that runs once more or once less is neither new nor gone.
         let has = |side: DiffSide, task| all[side].iter().any(|other| does_the_same(other, task));
         drop_unchanged(&mut tasks);
         let mut changes = Vec::new();
-        for (new, old) in tasks.new.iter().zip(earlier_selves(&mut tasks.old, &tasks.new)) {
+        for (new, old) in tasks.new.iter().zip(take_old_versions(&mut tasks.old, &tasks.new)) {
             if old.is_none() && has(DiffSide::Old, new) {
                 continue;
             }
             for edit in Self::edits_of(old.as_ref(), new) {
-                changes.push(self.change_of_task(edit, DiffSide::New, new, causes));
+                changes.push(self.change_of_task(edit, DiffSide::New, new));
             }
         }
         for old in tasks.old.iter().filter(|old| !has(DiffSide::New, old)) {
             let edit = edit_without_values(&key_of(old), Kind::Removed);
-            changes.push(self.change_of_task(edit, DiffSide::Old, old, causes));
+            changes.push(self.change_of_task(edit, DiffSide::Old, old));
         }
         changes
     }
@@ -56,7 +55,7 @@ impl RunComparison<'_, '_> {
         if edits.is_empty() {
             edits.push(edit_without_values(&key, Kind::Changed));
         }
-        // With the same known parts, both may do the same, however the rest is written.
+        // If only the unknown parts differ, they may still have the same values in a run.
         if old.digest == new.digest {
             for edit in &mut edits {
                 edit.doubt = Some(UNKNOWN_PART.to_owned());
@@ -65,74 +64,62 @@ impl RunComparison<'_, '_> {
         edits
     }
 
-    fn change_of_task(
-        &self,
-        mut edit: Edit,
-        side: DiffSide,
-        task: &EvaluatedTask,
-        causes: &[Change],
-    ) -> Change {
+    /// Gives the edit of a task its cause and its location.
+    fn change_of_task(&self, mut edit: Edit, side: DiffSide, task: &EvaluatedTask) -> Change {
         let names = task.inputs.iter().flat_map(|(_, names)| names).chain(&task.conditions);
-        let mut inputs = [&task.file].into_iter().chain(names);
-        edit.cause =
-            inputs.find(|input| causes.iter().any(|cause| cause.edit.key == **input)).cloned();
-        edit.is_of_resource = true;
+        edit.cause = self.first_changed([&task.file].into_iter().chain(names));
         edit.doubt = task.guess.clone().or(edit.doubt);
-        let is_conditional = task.doubt.is_some() && edit.doubt.is_none();
-        let mut change = Change { is_conditional, ..Change::new(edit) };
-        let location = Location::at(task.span.start, &self.sides[side].fleet.sources);
-        if side == DiffSide::Old {
-            change.old_locations.extend(location);
-        } else {
-            change.new_locations.extend(location);
-        }
-        change
+        resource_change(edit, side, self.locate(task.span, side), task.doubt.as_deref())
     }
 }
 
-/// For each new task, takes the old one that it continues, if there is one.
+/// For each new task, removes its old version from `old` and returns it, if there is one.
 ///
-/// A renamed task has the same file and module, and the most equal arguments. Without any, it must be the only candidate.
-fn earlier_selves(
+/// That is the task of the same name. For a renamed task, it is the similar task with the most equal arguments. If no
+/// argument is equal, the two must be the only similar tasks that are left.
+fn take_old_versions(
     old: &mut Vec<EvaluatedTask>,
     new: &[EvaluatedTask],
 ) -> Vec<Option<EvaluatedTask>> {
-    let with_name =
-        |task: &EvaluatedTask| Some(old.remove(old.iter().position(|it| it.name == task.name)?));
-    let mut selves: Vec<_> = new.iter().map(with_name).collect();
-    for (at, task) in new.iter().enumerate() {
-        let is_similar = |other: &EvaluatedTask| {
-            other.file == task.file
-                && other.attributes.iter().next() == task.attributes.iter().next()
-        };
+    let mut versions = Vec::new();
+    for task in new {
+        let namesake = old.iter().position(|other| other.name == task.name);
+        versions.push(namesake.map(|position| old.remove(position)));
+    }
+    for (position, task) in new.iter().enumerate() {
+        if versions[position].is_some() {
+            continue;
+        }
+        let candidates: Vec<_> = (0..old.len()).filter(|&at| are_similar(&old[at], task)).collect();
         let rivals =
-            new.iter().zip(&selves).filter(|(other, known)| known.is_none() && is_similar(other));
-        let is_alone =
-            rivals.count() == 1 && old.iter().filter(|other| is_similar(other)).count() == 1;
-        let equal_arguments = |other: &EvaluatedTask| {
-            task.attributes
-                .iter()
-                .skip(1)
-                .filter(|it| other.attributes.get(it.key) == Some(&it.value))
-                .count()
-        };
-        let candidates = old.iter().enumerate().rev().filter(|(_, other)| is_similar(other));
-        let best = candidates
-            .map(|(position, other)| (position, equal_arguments(other)))
-            .max_by_key(|it| it.1);
-        if let Some((position, _)) =
-            best.filter(|(_, equal)| selves[at].is_none() && (*equal > 0 || is_alone))
+            (0..new.len()).filter(|&at| versions[at].is_none() && are_similar(&new[at], task));
+        let is_only_pair = candidates.len() == 1 && rivals.count() == 1;
+        // Among equally good candidates, the first one wins.
+        let best =
+            candidates.into_iter().min_by_key(|&at| Reverse(equal_arguments(task, &old[at])));
+        if let Some(best) = best
+            && (is_only_pair || equal_arguments(task, &old[best]) > 0)
         {
-            selves[at] = Some(old.remove(position));
+            versions[position] = Some(old.remove(best));
         }
     }
-    selves
+    versions
+}
+
+/// Whether two tasks are in the same file, and use the same module.
+fn are_similar(one: &EvaluatedTask, other: &EvaluatedTask) -> bool {
+    one.file == other.file && one.attributes.iter().next() == other.attributes.iter().next()
+}
+
+fn equal_arguments(new: &EvaluatedTask, old: &EvaluatedTask) -> usize {
+    let arguments = new.attributes.iter().skip(1);
+    arguments.filter(|entry| old.attributes.get(entry.key) == Some(&entry.value)).count()
 }
 
 /// Removes the pairs of an old and a new task that do the same, starting with the likeliest pairs.
 fn drop_unchanged(tasks: &mut OldAndNew<Vec<EvaluatedTask>>) {
     for position in (0..tasks.old.len().min(tasks.new.len())).rev() {
-        let (old, new) = (&tasks.old[position], &tasks.new[position]);
+        let OldAndNew { old, new } = tasks.as_ref().map(|tasks| &tasks[position]);
         if old.name == new.name && does_the_same(old, new) {
             tasks.old.remove(position);
             tasks.new.remove(position);

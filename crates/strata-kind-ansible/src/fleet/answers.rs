@@ -1,31 +1,38 @@
-//! The value of a variable for one host, and what is not known about it.
+//! Answers a lookup: the value of a variable for one host, and what is not known about it.
 //!
-//! An unknown string stays as it is written. If the plays and roles of a host disagree, the value is a map from their
+//! A *scope* is one play, or one use of a role in a play. A host may have another value in each. A *flaw* is a part of a
+//! value that Strata does not know, such as `{{ ansible_hostname }}` without facts, or for which Ansible fails.
+//!
+//! An unknown string stays as it is written. If the scopes of a host disagree, the value is a map from their
 //! names to their values. Both come with a [`Doubt`], so that no command takes them for the real value.
 
 use strata_ansible::{Answer, Flaw, ScopeId, Values};
-use strata_diagnostics::{Diagnostic, Diagnostics, Span, shell};
+use strata_diagnostics::{Diagnostic, Diagnostics, shell};
 use strata_lookup::{Dialect, LookupKey};
 use strata_site::layers::Found;
+use strata_site::model::source::span;
 use strata_site::model::{Cause, Doubt, State, Variant};
-use strata_value::{Key, Map, Origin, Value};
+use strata_value::{Key, Map, Value};
 
 use super::AnsibleForm;
 
-/// What some scopes of a host have at a path into a variable.
-pub(super) struct Part {
-    pub value: Option<Value>,
-    pub flaws: Vec<Flaw>,
-    pub scopes: Vec<ScopeId>,
+/// The result that some scopes of a host have for a key, such as `users.0.name`.
+struct Part {
+    /// `None` if the variable has nothing at the path of the key.
+    value: Option<Value>,
+    flaws: Vec<Flaw>,
+    scopes: Vec<ScopeId>,
 }
 
 impl AnsibleForm {
+    /// Looks up a key among the `values` of a host. It fails if Ansible would.
     pub(super) fn find_in(&self, values: &Values, key: &LookupKey) -> Result<Found, Diagnostics> {
-        let decrypted = self
-            .project
-            .is_sealed(values, key.root())
-            .then(|| self.project.decrypted(values, &[key.root()]));
-        let mut parts = parts_at(decrypted.as_ref().unwrap_or(values), key);
+        // Decrypting is slow, so it waits until a lookup needs a value of Vault.
+        let mut parts = if self.project.is_sealed(values, key.root()) {
+            parts_at(&self.project.decrypted(values, &[key.root()]), key)
+        } else {
+            parts_at(values, key)
+        };
         let mut found = Found::default();
         for flaw in parts.iter().flat_map(|part| &part.flaws) {
             if flaw.is_error {
@@ -41,10 +48,8 @@ impl AnsibleForm {
         }
         if parts.len() > 1 {
             found.doubts.insert(0, self.doubt_of_scopes(&parts, key));
-            let by_scope = parts
-                .iter()
-                .filter_map(|part| Some((Key::new(&self.label(part)), part.value.clone()?)));
-            found.value = Some(Value::map(by_scope.collect::<Map>()));
+            let entry = |part: &Part| Some((Key::new(&self.label(part)), part.value.clone()?));
+            found.value = Some(Value::map(parts.iter().filter_map(entry).collect::<Map>()));
         } else if let Some(only) = parts.pop() {
             found.value = only.value;
         } else if let Some(magic) = self.project.magic(values, &key.root().to_string()) {
@@ -66,6 +71,7 @@ impl AnsibleForm {
         Doubt { cause, ..Doubt::of_run(Doubt::OF_SCOPE.to_owned(), error.hint(hint)) }
     }
 
+    /// Describes a part with the names of all its scopes.
     fn variant(&self, part: &Part) -> Variant {
         let mut scopes: Vec<_> =
             part.scopes.iter().map(|scope| self.project.describe(*scope, true)).collect();
@@ -89,7 +95,7 @@ impl AnsibleForm {
 fn parts_at(values: &Values, key: &LookupKey) -> Vec<Part> {
     let mut parts: Vec<Part> = Vec::new();
     for variant in values.variants(key.root()) {
-        let part = Part { scopes: variant.scopes, ..part_of(variant.answer, key) };
+        let part = part_of(variant.answer, variant.scopes, key);
         let is_alike = |other: &&mut Part| {
             other.value == part.value && other.flaws.is_empty() && part.flaws.is_empty()
         };
@@ -104,19 +110,18 @@ fn parts_at(values: &Values, key: &LookupKey) -> Vec<Part> {
 /// Follows the path of a key into a variable.
 ///
 /// If the path leads into an unknown string, the result is the whole variable as it is written.
-fn part_of(answer: Answer, key: &LookupKey) -> Part {
+fn part_of(answer: Answer, scopes: Vec<ScopeId>, key: &LookupKey) -> Part {
     let Answer { value: whole, mut flaws, .. } = answer;
     let Some(value) = key.dig(&whole, Dialect::Hiera).ok().flatten() else {
-        return Part { value: (!flaws.is_empty()).then_some(whole), flaws, scopes: Vec::new() };
+        return Part { value: if flaws.is_empty() { None } else { Some(whole) }, flaws, scopes };
     };
-    // Keep only the flaws inside the part. Each flawed string is known by its origin.
+    // Keep the flaws of the whole variable, and of the strings inside the part. Those are recognized by their origins.
     flaws.retain(|flaw| {
-        let Some(written) = flaw.path.get(&whole).filter(|_| !flaw.path.is_empty()) else {
-            return true;
-        };
-        value.leaves().any(|(_, leaf)| leaf.origin() == written.origin() && leaf == written)
+        let Some(written) = flaw.path.get(&whole) else { return true };
+        let is_written = |leaf: &Value| leaf.origin() == written.origin() && leaf == written;
+        flaw.path.is_empty() || value.leaves().any(|(_, leaf)| is_written(leaf))
     });
-    Part { value: Some(value), flaws, scopes: Vec::new() }
+    Part { value: Some(value), flaws, scopes }
 }
 
 fn doubt_of(flaw: &Flaw, key: &LookupKey) -> Doubt {
@@ -137,8 +142,4 @@ fn doubt_of_file(file: &str, key: &LookupKey) -> Doubt {
 pub(crate) fn error_of(flaw: &Flaw, key: Key) -> Diagnostic {
     let error = Diagnostic::error("ansible-jinja", flaw.reason.clone());
     error.at(span(flaw.origin), "").path(key.to_string()).hide_source()
-}
-
-fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }
