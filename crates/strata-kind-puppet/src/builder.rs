@@ -1,4 +1,4 @@
-//! Builds sites and fleets that share their Puppet code.
+//! Builds each [`Site`] and [`Fleet`], so that those of one revision parse its Puppet code only once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -18,19 +18,19 @@ use super::{Fleet, Site};
 #[derive(Default)]
 pub struct Builder {
     code: Mutex<Vec<LazyCode>>,
-    /// One for each source map.
+    /// The parsed Puppet files, in one cache for each source map.
     parsed: Mutex<Vec<Arc<ParsedFiles>>>,
     /// Without it, fleets compare encrypted strings as they are written.
     decrypt: Option<Arc<dyn Decrypt>>,
 }
 
 impl Builder {
-    /// Its fleets decrypt the values of keys. In catalogs, those stay opaque.
+    /// Creates a builder whose fleets decrypt the values of keys. In catalogs, encrypted values stay opaque.
     pub fn with_decrypt(decrypt: Arc<dyn Decrypt>) -> Self {
         Self { decrypt: Some(decrypt), ..Self::default() }
     }
 
-    /// Its sites take their code from `parsed`, if their trees have its source map.
+    /// Creates a builder that takes the code from `parsed`, for each tree that has the same source map.
     #[cfg(feature = "repository")]
     pub(crate) fn with_parsed_files(parsed: ParsedFiles) -> Self {
         Self { parsed: Mutex::new(vec![Arc::new(parsed)]), ..Self::default() }
@@ -79,7 +79,7 @@ impl Builder {
         let Some(Ok(compiled)) = parallel::map_deep(&[0], |id| trial.catalog(*id)).pop() else {
             return self.fleet_of_one(tree, host);
         };
-        let trial = &trial.place(0).0.site;
+        let trial = trial.site_of(0);
         let Some(mut modules) = trial.modules_for(&host, &compiled) else {
             return self.fleet_of_one(tree, host);
         };
@@ -93,10 +93,11 @@ impl Builder {
             }
             modules.extend(sharing);
         };
-        // Keep the trial's catalog, if it has the same secrets in all keys that it has read. Its list of those keys
-        // lacks the parameters that a classifier gives to classes.
-        let are_all_keys = host.classes().is_empty();
-        if are_all_keys && site.secrets().agrees_with(trial.secrets(), compiled.found_keys()) {
+        // The trial's catalog saves a second evaluation, if the further modules add no secret to the keys that it
+        // has read. That cannot be checked with classes from a classifier: `found_keys` lacks their parameters.
+        if host.classes().is_empty()
+            && site.secrets().agrees_with(trial.secrets(), &compiled.found_keys)
+        {
             site.compiled = Mutex::new(Some(compiled));
         }
         fleet_of(site)
@@ -114,6 +115,7 @@ impl Builder {
         self.keeping(|path, _| !is_data(path) && !has_changed(path))
     }
 
+    /// Returns a builder without code, which has only the parsed files whose path and content pass `is_current`.
     fn keeping(&self, is_current: impl Fn(&str, &[u8]) -> bool) -> Self {
         let stores = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
         let kept = stores.iter().map(|store| Arc::new(store.keeping(&is_current)));
@@ -130,13 +132,13 @@ impl Builder {
     pub fn after_edit(&self, identity: &str, files: &Arc<dyn Files>) -> Option<Self> {
         let known = self.code.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let edits: Option<Vec<_>> =
-            known.iter().map(|store| store.edit(identity, &**files)).collect();
+            known.iter().map(|code| code.edit(identity, &**files)).collect();
         let edits = edits.filter(|all| all.iter().any(|edit| !edit.is_empty()))?;
         let mut paths = BTreeSet::new();
         for (code, edit) in known.iter().zip(&edits) {
             paths.extend(edit.places(code).map(|place| strata_files::path::clean(&place.path)));
         }
-        // The sources would get one more copy of each loaded data file with every keystroke.
+        // Keep the unchanged data files that code has loaded. Otherwise each keystroke would add a copy to the source map.
         let has_content = |path: &str, bytes: &[u8]| matches!(files.read(path, u64::MAX), Ok(Some(now)) if *now == *bytes);
         let next = self.keeping(|path, bytes| {
             !paths.contains(path) && (!is_data(path) || has_content(path, bytes))
@@ -166,7 +168,7 @@ impl Builder {
         Ok(self.fleet_of_parts(hosts, parts, Reach::AllFiles))
     }
 
-    /// Each part is a tree, and the positions in `hosts` of those that read it.
+    /// Each part is a tree, and the ids of the hosts that read it.
     fn fleet_of_parts(
         &self,
         hosts: &Arc<[Facts]>,
@@ -182,7 +184,7 @@ impl Builder {
         Fleet::of_sites(hosts, sites)
     }
 
-    /// Returns the code of an earlier tree of the same environment, if there is one.
+    /// Returns the code of a tree. All trees of one environment share it.
     pub(crate) fn code_of(&self, tree: &Tree) -> LazyCode {
         let mut known = self.code.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(code) = known.iter().find(|code| code.is_of(tree)) {

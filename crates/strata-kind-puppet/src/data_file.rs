@@ -1,4 +1,7 @@
-//! A file of the store, with its role in one hierarchy.
+//! One data file, such as `data/common.yaml`, as a [`Site`](crate::Site) has read it.
+//!
+//! Hiera's [`Store`](strata_hiera::Store) parses the file. This adds what the index, lint and diffs need: the
+//! file's tokens, its `lookup_options`, its errors, and whether any host reads it.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
@@ -6,6 +9,7 @@ use std::sync::{Arc, OnceLock};
 use strata_codec::Document;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
+use strata_files::Files;
 use strata_hiera::index::{self, LOOKUP_OPTIONS, Level, OptionsEntry, Reader, Tokens};
 use strata_hiera::{Kind, Layer, Tree, code};
 use strata_site::model::source::{comments_of, located};
@@ -29,8 +33,9 @@ pub struct DataFile {
     outline: Arc<OnceLock<Outline>>,
     /// The top-level keys. Empty unless the document is a map.
     pub map: Map,
-    /// For each entry of `map`.
+    /// For each entry of `map`, the `%{…}` in its value.
     pub tokens: Arc<[Tokens]>,
+    /// The entries of its `lookup_options`.
     pub options: Arc<[OptionsEntry]>,
     /// Errors here make every lookup in the layer fail for the file's hosts.
     pub diagnostics: Diagnostics,
@@ -141,11 +146,14 @@ impl DataFile {
         Some(&self.tokens[self.map.position(LOOKUP_OPTIONS.into())?])
     }
 
-    /// Whether the file is broken, and may have `lookup_options`. If it has keys, the error is in its options.
+    /// Whether the file is broken, and may have `lookup_options`.
+    ///
+    /// A broken file that has keys did parse, so its error is in those options.
     pub(crate) fn has_unknown_options(&self) -> bool {
         self.diagnostics.has_errors() && (self.may_hide(LOOKUP_OPTIONS) || !self.map.is_empty())
     }
 
+    /// Takes the keys, the tokens and the options from the parsed file, up to the first error.
     fn fill(&mut self, tree: &Tree, stored: &index::DataFile) -> Result<(), Diagnostics> {
         stored.document().map_err(Clone::clone)?;
         if let Some(diagnostic) = stored.not_a_map_in(tree, tree.dialect()) {
@@ -172,6 +180,11 @@ pub(crate) fn outline(file: &SourceFile, reader: Option<Reader>) -> Outline {
         outline.comments = comments_of(file, &document);
     }
     outline
+}
+
+/// Reads a file that is only searched for clues, such as `metadata.json`. Returns `None` for any failure.
+pub(crate) fn read_lossy(files: &dyn Files, path: &str, max_bytes: u64) -> Option<String> {
+    Some(String::from_utf8_lossy(&files.read(path, max_bytes).ok()??).into_owned())
 }
 
 /// Splits text into anything that could be a key.

@@ -1,4 +1,7 @@
 //! The hosts of a site, and what is known about their variables.
+//!
+//! Hosts that have the same values for the variables of a path or a key can share one lookup. To group them fast,
+//! each variable gets a [`Column`] with one number for each host, such as `0, 1, 0` for the roles `web, db, web`.
 
 use std::collections::BTreeSet;
 use std::hash::Hash;
@@ -41,13 +44,13 @@ const FROM_SERVER: [&str; 13] = [
 pub(crate) enum Assume {
     /// It is empty, as for `strata lookup`.
     Complete,
-    /// It is unknown if code, a classifier or another checkout may have it. Findings need this.
+    /// It is unknown if code, a classifier or another checkout may have it. Lint needs this, to prove its findings.
     OnlyProven,
 }
 
 pub(crate) struct Hosts {
     pub assume: Assume,
-    /// Whether a file that a host only may read is left out of its result, which is then in doubt.
+    /// Whether the hosts are the [samples](crate::samples) of a fleet. Their lookups skip the files that they only may read.
     pub are_samples: bool,
     by_id: Vec<Host>,
     pub all: Arc<[HostId]>,
@@ -64,12 +67,12 @@ pub(crate) struct Host {
     code: Option<LazyCode>,
 }
 
-/// Hosts with equal readings get the same result from a token.
+/// What a token finds for a variable of one host. Hosts with equal readings get the same result from the token.
 #[derive(PartialEq, Eq, Hash)]
 enum Reading {
     Value(Value),
     Unknown,
-    /// With the length and the kind of the longest prefix that is defined, which decide the error.
+    /// With the length and the type of the longest defined prefix, such as `os` of `os.typo`. These decide the error.
     Undefined(Option<(usize, &'static str)>),
     /// A value that may act differently from an equal one, so that the host shares it with no other.
     Unshared(HostId),
@@ -121,8 +124,9 @@ impl Hosts {
         self.iter().all(|host| host.lacks(variable))
     }
 
-    /// Whether a variable is undefined for all, so that code or a classifier may set it. For a fact, its
-    /// whole top-level name must be missing, as it is from an export of only some facts.
+    /// Whether real hosts may have a variable that all hosts here lack, from code, a classifier or further facts.
+    ///
+    /// For `facts.os.family`, all of `os` must be missing, as it is from an export of only some facts.
     pub(crate) fn may_get_later(&self, variable: &str) -> bool {
         let Some(path) = variable.trim_start_matches("::").strip_prefix("facts.") else {
             return self.all_lack(variable);
@@ -150,10 +154,8 @@ impl Hosts {
         if sets.peek().is_none() {
             return vec![Arc::clone(&self.all)];
         }
-        gather(&self.all, &numbered_by_sets(self.all.len(), sets))
-            .into_iter()
-            .map(Arc::from)
-            .collect()
+        let groups = gather(&self.all, &numbered_by_sets(self.all.len(), sets));
+        groups.into_iter().map(Arc::from).collect()
     }
 
     /// Makes the columns of some variables ahead of their use.
@@ -244,13 +246,13 @@ impl Host {
         self.scope.as_ref()?.defined_prefix(reference)
     }
 
-    /// It is false for a fact that a sample lacks, that was not fetched, or whose file has changed in the meantime.
+    /// Whether the facts tell about a variable. They do not if a sample lacks it, it was not fetched, or its file has changed.
     fn can_read(&self, reference: &str) -> bool {
         self.scope.as_ref().is_none_or(|scope| scope.knows(reference))
     }
 
     fn reading(&self, reference: &str, id: HostId) -> Reading {
-        /// Equal maps can print in different orders, and Puppet interpolates tokens in facts.
+        /// Whether all equal values act alike. Equal maps can print in different orders, and tokens in facts get resolved.
         fn is_plain(value: &Value) -> bool {
             value.as_map().is_none()
                 && value.as_str().is_none_or(|text| !text.contains("%{"))
@@ -324,7 +326,7 @@ impl Scope for Host {
     }
 
     fn cannot_read(&self, reference: &str) -> bool {
-        // For findings, it is one more unknown variable.
+        // With `Assume::OnlyProven`, which sets `code`, an unreadable fact is only unknown and causes no error.
         self.code.is_none() && self.scope.as_ref().is_some_and(|scope| scope.cannot_read(reference))
     }
 

@@ -2,6 +2,7 @@
 
 use strata_site::model::sample::systems::OF_MACHINE;
 
+/// Each legacy fact that [`OF_MACHINE`] lacks, with the structured fact that has the same value.
 const OTHERS: [(&str, &str); 35] = [
     ("fqdn", "networking.fqdn"),
     ("hostname", "networking.hostname"),
@@ -40,7 +41,7 @@ const OTHERS: [(&str, &str); 35] = [
     ("zonename", "solaris_zones.current"),
 ];
 
-/// Lists those that have a fixed name and an equal structured fact.
+/// Lists the legacy facts that have a fixed name and an equal structured fact.
 pub(crate) fn names() -> impl Iterator<Item = &'static str> {
     OF_MACHINE.iter().chain(&OTHERS).map(|names| names.0)
 }

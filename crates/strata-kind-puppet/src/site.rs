@@ -1,7 +1,9 @@
-//! [`Site`] and its public questions.
+//! [`Site`]: the index of one Hiera tree, from which lint, diffs and catalogs get their answers.
+//!
+//! This file builds a site, and its next version after an edit. Other modules add the methods for their topics.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use hashbrown::HashSet;
 use strata_diagnostics::SourceMap;
@@ -27,15 +29,16 @@ pub struct Site {
     pub(crate) tree: Tree,
     pub(crate) code: LazyCode,
     pub(crate) hosts: Arc<Hosts>,
-    /// Whether they are the typical hosts of samples, which read no open file.
+    /// Whether the hosts are the typical hosts of [samples](crate::samples), for which unknown data counts as absent.
     pub(crate) is_typical: bool,
     pub(crate) hierarchy: Hierarchy,
     pub(crate) keys: Keys,
     pub(crate) verdicts: Verdicts,
-    /// For catalogs.
+    /// The tree as catalogs read it.
     pub(crate) data: OnceLock<Data>,
     /// The catalog of the only host, if [`Builder::fleet_for_catalog`] has made it already.
     pub(crate) compiled: Mutex<Option<HostCatalog>>,
+    // These cache the results of methods in other modules.
     pub(crate) keys_of_variables: OnceLock<HashSet<Key>>,
     pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
@@ -108,10 +111,7 @@ impl Site {
         store: &Arc<Store>,
     ) -> Option<Self> {
         let code = builder.code_of(&self.tree);
-        let levels = self.hierarchy.levels.iter();
-        let variables = levels
-            .flat_map(|level| &level.tokens().variables)
-            .map(|variable| variable.name.as_str());
+        let variables = self.hierarchy.level_variables().map(|used| used.name.as_str());
         if !code.keeps_hierarchy_of(&self.code, variables) {
             return None;
         }
@@ -123,7 +123,7 @@ impl Site {
         Some(Self::of_index(tree, code, hosts, hierarchy, keys))
     }
 
-    /// Returns the site for other hosts. `old_ids` has the id of each one whose facts are as before.
+    /// Returns the site for other hosts. For each of `facts`, `old_ids` has its id in this site if it is unchanged.
     pub(crate) fn with_hosts(
         &self,
         facts: &[&Facts],
@@ -145,10 +145,6 @@ impl Site {
         let hosts = Arc::new(hosts_of(facts));
         let keys = Keys::new(&hierarchy);
         Some(Self::of_index(tree, self.code.clone(), hosts, hierarchy, keys))
-    }
-
-    pub(crate) fn take_compiled(&self) -> Option<HostCatalog> {
-        self.compiled.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 
     fn of_index(

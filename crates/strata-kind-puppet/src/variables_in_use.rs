@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use strata_puppet::clues;
+use strata_site::model::hosts::short_name;
 
 use super::Site;
 
@@ -28,9 +29,7 @@ impl Site {
     /// Lists the top-level facts and the variables from a classifier that the levels, the data or the code may read.
     pub(crate) fn variables_in_use(&self) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
-        let of_levels = self.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
-        let tokens = self.hierarchy.files.iter().flat_map(|file| file.tokens.iter());
-        for variable in of_levels.chain(tokens.flat_map(|tokens| &tokens.variables)) {
+        for variable in self.hierarchy.all_variables() {
             names.extend(root_of_reference(&variable.name));
         }
         for text in self.code.texts() {
@@ -45,10 +44,9 @@ impl Site {
     }
 }
 
-/// Takes a reference such as `::role`, `facts.os.family` or `facts.'a.b'`.
+/// Returns the top-level name: `role` for `::role`, `os` for `facts.os.family`, and `a.b` for `facts.'a.b'`.
 fn root_of_reference(reference: &str) -> Option<String> {
-    let name = reference.trim_start_matches("::");
-    let name = name.strip_prefix("facts.").unwrap_or(name);
+    let name = short_name(reference);
     let root = match name.strip_prefix(['\'', '"']) {
         Some(quoted) => quoted.split(['\'', '"']).next()?,
         None => name.split('.').next()?,
@@ -71,6 +69,7 @@ fn add_named_facts(text: &str, names: &mut BTreeSet<String>) {
     names.extend(clues::facts_of_functions(text).into_iter().map(str::to_owned));
 }
 
+/// Reads the name of a fact at the start of a text: `os` in `'os']['family']`.
 fn name_at(text: &str) -> Option<&str> {
     let text = text.trim_start();
     let is_quoted = text.starts_with(['\'', '"']);

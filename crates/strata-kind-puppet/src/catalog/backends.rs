@@ -20,7 +20,7 @@ use crate::{Fleet, Site};
 
 /// Lets the lookups of one host run the backends of its site. Pass it to [`Tree::with_interpreter`].
 ///
-/// With a `judge`, a result is marked if it is made from a key that the site declares secret.
+/// `judge` is a fleet that knows the site's declared secrets. With it, a result that is made from one is marked too.
 pub fn interpreter(tree: &Tree, host: &Facts, judge: Option<Arc<Fleet>>) -> Arc<dyn Interpreter> {
     Arc::new(LookupInterpreter {
         tree: tree.twin(),
@@ -68,24 +68,25 @@ impl Site {
 
     /// Whether a filter of git encrypts the file of a request.
     fn has_secret_file(&self, request: &Request<'_, '_>) -> bool {
-        let file = request.path.and_then(|path| self.hierarchy.by_path.get(path));
-        file.is_some_and(|id| self.hierarchy.files[*id].is_secret)
+        let file = request.path.and_then(|path| self.hierarchy.file_at_path(path));
+        file.is_some_and(|file| file.is_secret)
     }
 }
 
+/// Translates Hiera's request for the evaluator.
 fn call_of(request: &Request<'_, '_>, is_secret: bool) -> Option<BackendCall> {
     let mut call = BackendCall::new(request.function?, request.origin, request.context);
     call.key.clone_from(&request.key);
-    call.options = request
-        .options
-        .map_values(|_, it| as_secrets(&content::mark(&it.value), Marks::SENSITIVE | DECRYPTED));
+    call.options = request.options.map_values(|_, option| {
+        as_secrets(&content::mark(&option.value), Marks::SENSITIVE | DECRYPTED)
+    });
     call.path = request.path.map(str::to_owned);
     call.module = request.module.map(str::to_owned);
     call.is_secret = is_secret;
     Some(call)
 }
 
-/// Gives the leaves that have one of some marks the evaluator's mark instead.
+/// Replaces Hiera's `marks` on each leaf with the evaluator's mark, [`SECRET`].
 fn as_secrets(value: &Value, marks: Marks) -> Value {
     replace_leaves(value, |leaf| {
         let (plain, own) = leaf.unmark();
@@ -96,8 +97,8 @@ fn as_secrets(value: &Value, marks: Marks) -> Value {
 impl Interpreter for LookupInterpreter {
     fn call(&self, request: &mut Request<'_, '_>) -> Result<Reply, Diagnostics> {
         let judge = self.judge.as_deref();
-        let is_secret = judge
-            .is_some_and(|fleet| fleet.parts.iter().any(|part| part.site.has_secret_file(request)));
+        let is_secret =
+            judge.into_iter().flat_map(Fleet::sites).any(|site| site.has_secret_file(request));
         let Some(call) = call_of(request, is_secret) else { return Ok(Reply::Unknown(None)) };
         let (code, facts) = self.loaded.get_or_init(|| {
             (LazyCode::of(&self.tree), HostFacts::new(self.tree.scope(&self.host).without_code()))
@@ -121,10 +122,8 @@ impl Interpreter for LookupInterpreter {
         let Some(judge) = &self.judge else { return value };
         let key = LookupKey::root_only(&key.to_string());
         replace_leaves(&value, |leaf| {
-            judge
-                .with_secrets_marked(&key, leaf)
-                .contains_marks()
-                .then(|| leaf.clone().marked(DECRYPTED))
+            let is_secret = judge.with_secrets_marked(&key, leaf).contains_marks();
+            is_secret.then(|| leaf.clone().marked(DECRYPTED))
         })
     }
 }
@@ -135,12 +134,8 @@ impl strata_puppet::Host for Caller<'_, '_, '_> {
     }
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
-        match self
-            .request
-            .scope()
-            .assignment(&format!("::{name}"))
-            .map(|assignment| assignment.value)
-        {
+        let of_manifest = self.request.scope().assignment(&format!("::{name}"));
+        match of_manifest.map(|assignment| assignment.value) {
             Some(Ok(value)) => Some(as_secrets(&value, DECRYPTED)),
             Some(Err(reason)) => Some(opaque::value(&reason, &[])),
             None => self.facts.get(name, path),
@@ -152,10 +147,8 @@ impl strata_puppet::Host for Caller<'_, '_, '_> {
     }
 
     fn may_name_secret(&self, text: &str) -> bool {
-        suggests_secret(text)
-            || self.judge.is_some_and(|fleet| {
-                fleet.parts.iter().any(|part| part.site.names_secret_key(text))
-            })
+        let mut sites = self.judge.into_iter().flat_map(Fleet::sites);
+        suggests_secret(text) || sites.any(|site| site.names_secret_key(text))
     }
 
     fn lookup(&mut self, asked: Question<'_>, _: &dyn Variables) -> Result<Found, Diagnostics> {
@@ -217,7 +210,8 @@ impl Interpreter for CatalogInterpreter<'_> {
                 return Ok(Reply::Found(value));
             }
             Some(BackendReply::Missing) => return Ok(Reply::Missing),
-            // Only a host's first search asks for the options, and an identity must not depend on the order.
+            // The causes go into the opaque result. Only a host's first search asks for `lookup_options`, so a
+            // cause from that request would make the result depend on the order of the lookups.
             Some(BackendReply::Unfinished(cause))
                 if !is_for_options(request) && !calls.causes.contains(&cause) =>
             {
@@ -239,8 +233,6 @@ impl Interpreter for CatalogInterpreter<'_> {
 }
 
 fn is_for_options(request: &Request<'_, '_>) -> bool {
-    request
-        .key
-        .as_ref()
-        .is_some_and(|key| key.leaves().any(|(_, it)| it.as_str() == Some(LOOKUP_OPTIONS)))
+    let mut parts = request.key.iter().flat_map(Value::leaves);
+    parts.any(|(_, part)| part.as_str() == Some(LOOKUP_OPTIONS))
 }

@@ -15,13 +15,14 @@ pub(crate) const FRAGMENT: &str = "Concat_fragment";
 /// Types that hosts often collect, and that cannot declare a fragment.
 const PLAIN_TYPES: [&str; 6] = ["File", "Firewall", "Host", "Ssh_authorized_key", "Sshkey", "User"];
 
-/// The fragments of a file that have a certain place in it.
+/// A file as far as its fragments are known.
 #[derive(Default)]
 pub(crate) struct Assembly<'c> {
     pub path: String,
     pub content: Content,
+    /// The fragments in `content`, in their order.
     pub fragments: Vec<&'c Resource>,
-    /// Names the others.
+    /// Says why other fragments, or all, are left out.
     pub doubts: Vec<String>,
 }
 
@@ -103,8 +104,8 @@ impl<'c> Assembly<'c> {
     }
 
     fn leave_out(&mut self, fragment: &Resource, doubt: &str) {
-        self.doubts
-            .push(format!("the fragment `{}` is left out: {doubt}", forms::bare(&fragment.title)));
+        let title = forms::bare(&fragment.title);
+        self.doubts.push(format!("the fragment `{title}` is left out: {doubt}"));
     }
 }
 
@@ -148,6 +149,7 @@ pub(super) fn unseen_fragments(host: &HostCatalog) -> Option<String> {
     })
 }
 
+/// Returns what a fragment is sorted by, or why its place in the file is unknown.
 fn rank(fragment: &Resource, file: &Resource, is_numeric: bool) -> Result<Vec<Rank>, String> {
     if let Some(condition) = &fragment.condition
         && fragment.condition != file.condition
@@ -176,6 +178,7 @@ fn are_comparable(first: &[Rank], second: &[Rank]) -> bool {
     deciding.is_none_or(|(a, b)| std::mem::discriminant(a) == std::mem::discriminant(b))
 }
 
+/// Returns a parameter as text. It fails if the parameter is opaque or secret.
 fn setting(resource: &Resource, name: &str, default: &str) -> Result<String, String> {
     match resource.parameter(name).or(resource.other_parameters.as_ref()) {
         None => Ok(default.to_owned()),

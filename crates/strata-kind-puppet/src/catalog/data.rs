@@ -9,6 +9,9 @@
 //! | a file that a sample only may read | each key that it can change |
 //! | a level whose function cannot finish, such as Vault | each key whose search reaches it |
 //! | a module that is not installed | each key of its namespace, unless the site sets a single value |
+//!
+//! An opaque value has a reason and an *identity*, which is computed from its inputs. A diff takes two opaque values
+//! with one identity as equal. So each function here passes on all that the unknown value may depend on.
 
 use std::collections::BTreeSet;
 use std::mem;
@@ -32,7 +35,8 @@ use super::backends::CatalogInterpreter;
 use super::facts::HostFacts;
 use super::sample::{Doubts, Indexed, OTHER_DATA};
 use crate::Site;
-use crate::hierarchy::{Absent, absent, loose};
+use crate::fleet::notes::is_collection;
+use crate::hierarchy::{Absent, absent, loose, own_levels, variable_names};
 
 const ABSENT_DATA: &str = "it may come from data that the checkout lacks";
 const UNKNOWN_LEVEL: &str = "it may come from a level that Strata cannot read";
@@ -43,7 +47,7 @@ pub(crate) struct Data {
     missing_modules: BTreeSet<String>,
     has_version_3: bool,
     absent: OnceLock<Vec<Absent>>,
-    /// For a variable, the content of all files that it can choose.
+    /// For a variable in a path, the content of all files that it can choose.
     choices: Mutex<HashMap<String, Arc<[Map]>>>,
 }
 
@@ -55,7 +59,7 @@ pub(super) struct HostData<'d> {
     indexed: Option<Indexed<'d>>,
     session: Session,
     /// For the searches that skip unknown levels.
-    other_session: Session,
+    skipping_session: Session,
     /// The root keys that were found.
     pub found_keys: Vec<Key>,
     /// Each result, with the key that was asked for, and again with each key that its tokens looked up.
@@ -129,21 +133,19 @@ impl Data {
         self.tree.scope(facts).without_code()
     }
 
-    /// Whether a level reads [data that is not there](absent).
+    /// Whether the server may have [data that the checkout lacks](absent).
     fn is_partial(&self, is_sample: bool) -> bool {
         let tree = &self.tree;
-        let missing = self.absent.get_or_init(|| {
-            let layers = [Layer::Global, Layer::Environment];
-            let levels = layers.iter().flat_map(|layer| tree.levels(layer).unwrap_or_default().0);
-            levels.flat_map(|level| absent(tree, &level)).collect()
-        });
+        let find = || own_levels(tree).flat_map(|level| absent(tree, &level)).collect();
+        let missing = self.absent.get_or_init(find);
         // A file that was merely never written must not hide a missing key of a real host.
         missing.iter().any(|level| is_sample || level.is_kept_apart(tree))
     }
 
-    fn choices_of(&self, variable: &str) -> Arc<[Map]> {
+    /// Lists the values of a root key in all files that a variable can choose.
+    fn values_chosen_by(&self, variable: &str, root: Key) -> Vec<Value> {
         let has_variable = |level: &Level| {
-            let mut names = level.tokens().variables.iter().map(|used| &used.name);
+            let mut names = variable_names(level.tokens());
             names.any(|name| name == variable || name.split('.').next() == Some(variable))
         };
         let find = || {
@@ -153,7 +155,9 @@ impl Data {
             levels.filter(has_variable).flat_map(|level| self.files_of(&level)).collect()
         };
         let mut known = self.choices.lock().unwrap_or_else(PoisonError::into_inner);
-        Arc::clone(known.entry_ref(variable).or_insert_with(find))
+        let files = Arc::clone(known.entry_ref(variable).or_insert_with(find));
+        drop(known);
+        files.iter().filter_map(|file| file.get(root).cloned()).collect()
     }
 
     fn files_of(&self, level: &Level) -> Vec<Map> {
@@ -170,12 +174,11 @@ impl Data {
 
 impl<'d> HostData<'d> {
     pub(super) fn new(data: &'d Data, indexed: Option<Indexed<'d>>) -> Self {
-        let (session, other_session) = Default::default();
         Self {
             data,
             indexed,
-            session,
-            other_session,
+            session: Session::default(),
+            skipping_session: Session::default(),
             found_keys: Vec::new(),
             found_values: Vec::new(),
             large_results: HashMap::new(),
@@ -193,7 +196,7 @@ impl<'d> HostData<'d> {
     /// Lists the data files that the lookups have read. No lookup may follow.
     pub(super) fn take_read_paths(&mut self) -> BTreeSet<String> {
         let mut paths = mem::take(&mut self.session).into_read_paths();
-        paths.extend(mem::take(&mut self.other_session).into_read_paths());
+        paths.extend(mem::take(&mut self.skipping_session).into_read_paths());
         paths
     }
 
@@ -213,6 +216,7 @@ impl<'d> HostData<'d> {
         Some(opaque::value(reason, &[&Value::string(key)]))
     }
 
+    /// Answers one question of the code. The result has its secrets marked, and is opaque if it is in doubt.
     pub(super) fn lookup(
         &mut self,
         asked: Question<'_>,
@@ -244,10 +248,10 @@ impl<'d> HostData<'d> {
                 return Err(errors);
             }
         };
-        let nested: Vec<_> = references
-            .into_iter()
-            .map(|reference| (reference.key, reference.found_at.is_some()))
-            .collect();
+
+        // The keys that tokens have looked up, each with whether it was found.
+        let nested: Vec<_> =
+            references.into_iter().map(|used| (used.key, used.found_at.is_some())).collect();
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         let mut elements_read = 0;
         if let Some(value) = &mut value {
@@ -257,29 +261,28 @@ impl<'d> HostData<'d> {
             let root = asked.sibling.unwrap_or_else(|| root_of(asked.key));
             elements_read = self.mark_and_note(root, keys.clone(), value);
         }
-        let (doubt, bound) = self.doubt(keys, value.as_ref()).unzip();
-        // A token or another file of a sample could bring more.
-        let bound = bound.flatten().filter(|_| nested.is_empty() && !facts.scope().is_sample());
-        let mut doubt =
-            self.doubt_of_sample(asked, &scope, doubt.as_ref().or(value.as_ref())).or(doubt);
-        if self.has_run_backend {
-            // The index does not know the tokens in a function's values.
-            for (key, _) in &nested {
-                let mut inner = asked;
-                inner.key = key;
-                inner.merge = None;
-                doubt = self
-                    .doubt_of_sample(inner, &scope, doubt.as_ref().or(value.as_ref()))
-                    .or(doubt);
+
+        // Each doubt wraps the result so far in an opaque value.
+        let mut bound = None;
+        if let Some((opaque, of_files)) = self.doubt_of_unread_files(keys, value.as_ref()) {
+            value = Some(opaque);
+            // A token or another file of a sample could bring more values.
+            if nested.is_empty() && !facts.scope().is_sample() {
+                bound = of_files;
             }
         }
-        let mut found = Found::new(doubt.or(value), nested);
-        found.bound = bound;
-        found.elements_read = elements_read;
-        Ok(found)
+        value = self.doubt_of_sample(asked, &scope, value.as_ref()).or(value);
+        if self.has_run_backend {
+            // The index does not know the tokens in a function's values, so ask for each of their keys.
+            for (key, _) in &nested {
+                let inner = Question { key, merge: None, ..asked };
+                value = self.doubt_of_sample(inner, &scope, value.as_ref()).or(value);
+            }
+        }
+        Ok(Found { value, nested, bound, elements_read })
     }
 
-    /// An alias of [private data](CallerScope::unseen_value) is merged as a string, but may have any type.
+    /// Gives each alias of [absent data](CallerScope::unseen_value) an unknown type. Hiera has taken it for a string.
     fn with_absent_untyped(&self, asked: Question<'_>, scope: &dyn Scope, value: &Value) -> Value {
         replace_leaves(value, |leaf| {
             if opaque::sole_reason(leaf) != Some(ABSENT_DATA) {
@@ -288,25 +291,24 @@ impl<'d> HostData<'d> {
             // On the server it may be a map, which a merge joins with the values that it hides here.
             let hidden =
                 self.indexed.and_then(|indexed| indexed.inputs(asked, scope, |_| leaf == value));
-            Some(
-                opaque::value(ABSENT_DATA, &[leaf, &hidden.unwrap_or(Value::NULL)])
-                    .at(leaf.origin()),
-            )
+            let hidden = hidden.unwrap_or(Value::NULL);
+            Some(opaque::value(ABSENT_DATA, &[leaf, &hidden]).at(leaf.origin()))
         })
     }
 
+    /// Searches again, as if the levels that Strata cannot read were empty.
     fn search_known_levels(
         &mut self,
         mut asked: Question<'_>,
         scope: &mut CallerScope<'_>,
     ) -> Result<Searched, Diagnostics> {
-        // This session has not seen each sibling.
+        // That shortcut needs the previous question, which this session may not have seen.
         asked.sibling = None;
         scope.backends.skips_unknown = true;
-        search(&mut self.other_session, &self.data.tree, scope, asked)
+        search(&mut self.skipping_session, &self.data.tree, scope, asked)
     }
 
-    /// Stands for the result of a search that has met something unknown.
+    /// Returns the opaque result of a search that has met something unknown.
     fn unknown_value(&mut self, asked: Question<'_>, mut scope: CallerScope<'_>) -> Value {
         let tree = &self.data.tree;
         let reason = match scope.backends.calls().causes.last().and_then(opaque::reason) {
@@ -323,10 +325,9 @@ impl<'d> HostData<'d> {
         let written = self.indexed.and_then(|indexed| indexed.inputs(asked, &scope, |_| is_unseen));
         let inputs = [Some(Value::string(asked.key)), asked.tokens.cloned(), known, written];
         self.has_unknown_level = true;
-        opaque::value(
-            &reason,
-            &inputs.iter().flatten().chain(&scope.backends.calls().causes).collect::<Vec<_>>(),
-        )
+        let inputs: Vec<_> =
+            inputs.iter().flatten().chain(&scope.backends.calls().causes).collect();
+        opaque::value(&reason, &inputs)
     }
 
     pub(super) fn site(&self) -> Option<&'d Site> {
@@ -344,16 +345,19 @@ impl<'d> HostData<'d> {
         scope: &dyn Scope,
         value: Option<&Value>,
     ) -> Option<Value> {
-        let sample = self.sample().filter(|sample| {
-            !self.is_typical && (sample.doubts == Doubts::Opaque || value.is_none())
-        })?;
+        let sample = self.sample()?;
+        if self.is_typical || sample.doubts == Doubts::Ignored && value.is_some() {
+            return None;
+        }
         let inputs =
             sample.inputs(asked, scope, |question| question.depends_on_open_files(sample.host))?;
         self.is_in_doubt = true;
         Some(opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL), &inputs]))
     }
 
-    /// Lists the variables in paths whose files the index does not account for, each with an opaque value.
+    /// Lists the variables in paths that may choose other files than the search has read, each with an opaque value.
+    ///
+    /// The variables that a sample lacks are left to [`Self::doubt_of_sample`].
     fn unseen_choices(&mut self) -> Vec<(String, Value)> {
         let sample = self.sample().map(|sample| &sample.site.hosts[sample.host]);
         let mut all = Vec::new();
@@ -366,10 +370,8 @@ impl<'d> HostData<'d> {
         // A variable of the running class can hide one that the sample knows.
         for (name, value) in self.session.variables() {
             if host.knows(name) && host.lookup(name).is_some_and(|own| Some(&own) != value) {
-                all.push((
-                    name.to_owned(),
-                    opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL)]),
-                ));
+                let opaque = opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL)]);
+                all.push((name.to_owned(), opaque));
             }
         }
         all
@@ -408,7 +410,7 @@ impl<'d> HostData<'d> {
     }
 
     pub(super) fn with_secrets_marked(&self, key: Key, value: Value) -> Value {
-        let Some(site) = self.indexed.map(|indexed| indexed.site) else { return value };
+        let Some(site) = self.site() else { return value };
         let secrets = site.secrets();
         let guessed = self.guesses.as_ref().map(|judge| site.guessed_leaves(judge));
         if secrets.of_key(key) || content::has_secret_key(&value) {
@@ -427,7 +429,7 @@ impl<'d> HostData<'d> {
 
     /// Returns an opaque value if files that the search has not read may have one of the keys.
     /// It comes with its [bound](Found::bound), if it has one.
-    fn doubt<'k>(
+    fn doubt_of_unread_files<'k>(
         &mut self,
         keys: impl Iterator<Item = &'k str>,
         value: Option<&Value>,
@@ -439,17 +441,11 @@ impl<'d> HostData<'d> {
         {
             return None;
         }
-        let is_single = value.is_some_and(|value| {
-            let plain = value.unmark().0;
-            plain.as_map().is_none() && plain.as_seq().is_none()
-        });
+        let is_single = value.is_some_and(|value| !is_collection(value));
         let found = &value.cloned().unwrap_or(Value::NULL);
         for key in keys {
             for (name, variable) in &unseen_choices {
-                let root = root_of(key);
-                let choices = data.choices_of(name);
-                let others: Vec<_> =
-                    choices.iter().filter_map(|file| file.get(root).cloned()).collect();
+                let others = data.values_chosen_by(name, root_of(key));
                 if !others.is_empty() {
                     let others = Value::list(others);
                     let reason = opaque::reason(variable).unwrap_or_default();
@@ -457,6 +453,7 @@ impl<'d> HostData<'d> {
                     return Some((opaque::value(&reason, &[variable, found, &others]), bound));
                 }
             }
+            // The data of a module has the lowest priority. It can only fill in a missing key, or join a merge.
             if !is_single
                 && !data.missing_modules.is_empty()
                 && let Some((module, _)) = key.split_once("::")
@@ -479,13 +476,9 @@ impl<'d> HostData<'d> {
             && !self.data.missing_modules.contains(strata_puppet::loading::module_of(key));
         // A file that the host may read can ask for a merge, so the values below the found one count too.
         let mut all = vec![found.clone()];
-        all.extend(
-            site.definitions(&site.key(root)).map(|definition| definition.entry.value.clone()),
-        );
+        all.extend(site.definitions(&site.key(root)).map(|written| written.entry.value.clone()));
         for (name, _) in variables {
-            all.extend(
-                self.data.choices_of(name).iter().filter_map(|choices| choices.get(root).cloned()),
-            );
+            all.extend(self.data.values_chosen_by(name, root));
         }
         let all = self.with_secrets_marked(root, Value::list(all));
         let is_computed =
@@ -511,6 +504,7 @@ fn search(
     }
 }
 
+/// Returns `users` for `users.alice.uid`.
 pub(super) fn root_of(key: &str) -> Key {
     if !key.bytes().any(|byte| matches!(byte, b'.' | b'\'' | b'"')) {
         return Key::new(key);
@@ -518,6 +512,7 @@ pub(super) fn root_of(key: &str) -> Key {
     LookupKey::parse(key, Dialect::Puppet7).map_or_else(|_| Key::new(key), |key| key.root())
 }
 
+/// Replaces each `ENC[…]` with an opaque secret. [`Ciphertext`] has left it as it is, with the mark `DECRYPTED`.
 fn with_encrypted_opaque(value: &Value) -> Value {
     if !value.all_marks().contains(DECRYPTED) {
         return value.clone();
@@ -532,6 +527,7 @@ fn with_encrypted_opaque(value: &Value) -> Value {
 }
 
 impl CallerScope<'_> {
+    /// Returns a variable for a token, which will then follow `path` into it.
     fn get(&self, name: &str, path: &[Segment], is_top: bool) -> Option<Value> {
         let keys: Vec<_> = path.iter().map_while(key_of).collect();
         let of_code =
@@ -542,7 +538,7 @@ impl CallerScope<'_> {
         if !value.marks().contains(UNKNOWN) || path.is_empty() && !opaque::is_any(&value) {
             return Some(value);
         }
-        // Whatever the token digs out of an opaque value is an opaque string.
+        // Any part of an opaque value is an opaque string. Put that at the end of `path`, where the token will look.
         let steps: Vec<_> = path.iter().map(|step| Value::string(step.to_string())).collect();
         let reason = opaque::reason(&value).unwrap_or_default();
         let mut dug = opaque::string(&reason, &[&value, &Value::list(steps)]);
@@ -556,6 +552,7 @@ impl CallerScope<'_> {
         Some(dug)
     }
 
+    /// Returns one of the variables that Hiera 3 has for the class that asks.
     fn caller(&self, name: &str) -> Option<Value> {
         if !self.data.has_version_3 {
             return None;

@@ -1,5 +1,6 @@
 //! Why a host has a resource, and where its attributes come from.
 
+use strata_diagnostics::Span;
 use strata_puppet::catalog::{Cause, forms};
 use strata_site::model::Location;
 use strata_site::model::reason::Reason;
@@ -12,14 +13,18 @@ use super::{HostCatalog, Resource};
 pub struct Step {
     /// Such as `node default`, `role::web` or `Apache::Vhost[www]`.
     pub name: String,
-    /// Of a class, the data and the variables that name it.
+    /// For a class, the keys and the variables that its name comes from.
     pub reasons: Vec<Reason>,
 }
 
 impl HostCatalog {
     /// Returns the line that declares a resource. The node classifier has none.
     pub fn location(&self, resource: &Resource) -> Option<Location> {
-        Location::at(resource.span.start, &self.sources).filter(|_| !resource.span.is_none())
+        self.locate(resource.span)
+    }
+
+    pub(super) fn locate(&self, span: Span) -> Option<Location> {
+        if span.is_none() { None } else { Location::at(span.start, &self.sources) }
     }
 
     /// Lists what declares a resource, from the main manifest or the node definition down.

@@ -19,11 +19,11 @@ type Name = (&'static str, Value);
 /// What a host gives to the others, and takes from them.
 #[derive(Default)]
 pub(crate) struct ExportsAndCollectors {
-    /// Those that are certain, and have a known title.
+    /// The exported resources that are certain, and have a known title.
     exports: Vec<Resource>,
-    /// Each with its location.
+    /// The collectors, such as `File <<| |>>`, each with its location.
     pub imports: Vec<(Import, Span)>,
-    /// The resources that it declares itself, of the types that it collects.
+    /// The resources that the host declares itself, of the types that it collects.
     own: Vec<(Name, Span)>,
 }
 
@@ -32,36 +32,34 @@ type Exporters<'t> = Vec<(HostId, &'t Resource)>;
 
 impl ExportsAndCollectors {
     pub(crate) fn of(catalog: &Catalog) -> Self {
-        let mut trade = Self::default();
+        let mut summary = Self::default();
         for gap in &catalog.gaps {
-            trade.imports.extend(gap.import.clone().map(|import| (import, gap.span)));
+            summary.imports.extend(gap.import.clone().map(|import| (import, gap.span)));
         }
         for resource in &catalog.resources {
-            let is_collected = trade.imports.iter().any(|(import, _)| import.ty == resource.ty);
-            if !is_collected && !resource.is_exported
-                || resource.condition.is_some()
-                || forms::is_opaque(&resource.title)
-            {
+            let is_collected = summary.imports.iter().any(|(import, _)| import.ty == resource.ty);
+            let is_relevant = is_collected || resource.is_exported;
+            if !is_relevant || resource.condition.is_some() || forms::is_opaque(&resource.title) {
                 continue;
             }
             if is_collected {
-                trade.own.push((name_of(resource), resource.span));
+                summary.own.push((name_of(resource), resource.span));
             }
             if resource.is_exported {
-                trade.exports.push(resource.clone());
+                summary.exports.push(resource.clone());
             }
         }
-        trade
+        summary
     }
 
-    /// Whether the same exports could give it a title twice, and not the `old` one.
+    /// Whether the host has a new collector or a new resource of its own, which could clash with unchanged exports.
     pub(crate) fn risks_more_than(&self, old: &Self) -> bool {
         let old_names: hashbrown::HashSet<_> = old.own.iter().map(|(name, _)| name).collect();
         self.own.iter().any(|(name, _)| !old_names.contains(name))
             || self.imports.iter().any(|(new, _)| old.imports.iter().all(|(old, _)| old != new))
     }
 
-    /// Lists the exports of other hosts that it is certain to collect, each with the collector.
+    /// Lists the exports of other hosts that `host` is certain to collect, each with its exporter and the collector's span.
     fn takes<'t>(
         &self,
         host: HostId,
@@ -77,14 +75,14 @@ impl ExportsAndCollectors {
 
 /// Returns the first error of each host that fails. The hosts must be real ones, because samples overlap.
 pub(crate) fn duplicates(
-    trades: &[(HostId, &ExportsAndCollectors)],
+    hosts: &[(HostId, &ExportsAndCollectors)],
     names: &[&str],
 ) -> Vec<(HostId, Diagnostic)> {
     let mut by_name: HashMap<Name, Exporters<'_>> = HashMap::new();
     // The names with several exporters, in an order that does not depend on hashes.
     let mut shared = Vec::new();
-    for (host, trade) in trades {
-        for export in &trade.exports {
+    for (host, summary) in hosts {
+        for export in &summary.exports {
             let exporters = by_name.entry(name_of(export)).or_default();
             exporters.push((*host, export));
             if exporters.len() == 2 {
@@ -95,17 +93,17 @@ pub(crate) fn duplicates(
 
     let name = |host: HostId| names[host as usize];
     let mut errors = Vec::new();
-    for &(host, trade) in trades.iter().filter(|(_, trade)| !trade.imports.is_empty()) {
-        let of_own = trade.own.iter().find_map(|(own, declaration)| {
-            let (other, export, collector) = trade.takes(host, by_name.get(own)?).next()?;
+    for &(host, summary) in hosts.iter().filter(|(_, summary)| !summary.imports.is_empty()) {
+        let of_own = summary.own.iter().find_map(|(own, declaration)| {
+            let (other, export, collector) = summary.takes(host, by_name.get(own)?).next()?;
             let note = format!("`{}` exports it, and `{}` declares it", name(other), name(host));
             Some(error(export, collector).label(*declaration, "declared here").note(note))
         });
         let of_two_others = || {
             let is_collected =
-                |(ty, _): &&Name| trade.imports.iter().any(|import| import.0.ty == *ty);
+                |(ty, _): &&Name| summary.imports.iter().any(|import| import.0.ty == *ty);
             shared.iter().filter(is_collected).find_map(|shared| {
-                let mut taken = trade.takes(host, &by_name[shared]);
+                let mut taken = summary.takes(host, &by_name[shared]);
                 let ((first, ..), (second, export, collector)) = (taken.next()?, taken.next()?);
                 let note = format!("`{}` and `{}` both export it", name(first), name(second));
                 Some(error(export, collector).note(note))

@@ -1,4 +1,7 @@
 //! The top scope of a host before any code runs, as a Puppet server makes it.
+//!
+//! The evaluator gets its facts here. Whatever the server or the agent would add to the saved facts is filled in, or
+//! is opaque. Each read is recorded, so that a diff knows which facts a catalog depends on.
 
 use std::borrow::Cow;
 use std::sync::{Mutex, PoisonError};
@@ -24,6 +27,7 @@ pub(super) struct HostFacts {
     scope: MapScope,
     /// The answers so far, by the variable and then by the path.
     read: Mutex<HashMap<Key, Vec<Answer>>>,
+    /// Whether the code has used `$facts` as a whole.
     pub may_read_all: bool,
     pub preview: Option<Preview>,
 }
@@ -40,13 +44,13 @@ impl HostFacts {
         &self.scope
     }
 
-    /// It is empty if the host has no name, or does not know it.
+    /// Returns the name in the host's certificate, or an empty string if that is unknown.
     pub(super) fn certname(&self) -> String {
         let name = self.scope.lookup("trusted.certname");
         name.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned()
     }
 
-    /// The caller only follows `path`, so the maps on the way may lack their other entries.
+    /// Returns a variable, and records the read. Only `path` is valid in it: the maps on the way may lack other entries.
     pub(super) fn get(&self, name: Key, path: &[Key]) -> Option<Value> {
         let mut read = self.read.lock().unwrap_or_else(PoisonError::into_inner);
         let answers = read.entry(name).or_default();
@@ -76,6 +80,7 @@ impl HostFacts {
         unknown
     }
 
+    /// Lists the variables that were read, such as `facts.os.family`.
     pub(super) fn into_names(self) -> Vec<String> {
         let read = self.read.into_inner().unwrap_or_else(PoisonError::into_inner);
         let mut names = Vec::new();
@@ -109,10 +114,8 @@ impl HostFacts {
             }
             (_, None) if !self.scope.knows(&dotted(name, path)) => {
                 let reference = dotted(name, path);
-                let reason = format!(
-                    "`{reference}` is unknown: {}",
-                    self.scope.why_unreadable(&reference).reason()
-                );
+                let cause = self.scope.why_unreadable(&reference);
+                let reason = format!("`{reference}` is unknown: {}", cause.reason());
                 // Another host may have another value.
                 Some(opaque::value(&reason, &[&Value::string(self.certname())]))
             }
@@ -124,16 +127,15 @@ impl HostFacts {
         }
     }
 
+    /// Returns an opaque value, if `name` is one of [`OF_AGENT`].
     fn of_agent(&self, name: Key) -> Option<Value> {
         let name = name.as_str().filter(|name| OF_AGENT.contains(name))?;
         let make = if name == "clientnoop" { opaque::value } else { opaque::string };
-        Some(make(
-            &format!("the facts lack `{name}`, which the agent adds"),
-            &[&Value::string(self.certname())],
-        ))
+        let reason = format!("the facts lack `{name}`, which the agent adds");
+        Some(make(&reason, &[&Value::string(self.certname())]))
     }
 
-    /// A variable of the same name may hide a fact.
+    /// Whether the value of a variable comes from the facts, and not from a variable that hides a fact.
     fn is_fact(&self, name: Key, value: &Value) -> bool {
         let fact = || self.scope.lookup(&dotted(Key::new("facts"), &[name]));
         name.as_str() == Some("facts")
@@ -141,16 +143,16 @@ impl HostFacts {
     }
 
     fn server_facts(&self, given: Option<&Value>) -> Value {
-        let own = OF_SERVER
-            .map(Key::new)
-            .into_iter()
-            .filter_map(|name| Some((name, self.find(name, &[])?)));
+        let names = OF_SERVER.map(Key::new).into_iter();
+        let own = names.filter_map(|name| Some((name, self.find(name, &[])?)));
         let given = given.and_then(Value::as_map).into_iter().flatten();
         Value::map(own.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
     }
 }
 
-/// A host that gets a catalog has shown its certificate. `puppet lookup` assumes no such thing.
+/// Completes `$trusted` for a host that has shown its certificate, as any host that gets a catalog has.
+///
+/// The given value is that of `puppet lookup`, in which `authenticated` is false.
 fn of_certificate(trusted: &Value) -> Value {
     let Some(given) = trusted.as_map() else { return trusted.clone() };
     let empty = || Value::map(Map::default());
@@ -167,6 +169,7 @@ fn of_certificate(trusted: &Value) -> Value {
     Value::map(usual.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
 }
 
+/// Writes a variable and a path into it as a token does: `facts.os.family`.
 pub(crate) fn dotted(name: Key, path: &[Key]) -> String {
     let mut text = name.to_string();
     for key in path {

@@ -73,10 +73,7 @@ impl HostCatalog {
     /// Returns the file that a `File`, a `Concat` or a `Concat_file` writes, if it sets a content.
     pub fn file_of(&self, tree: &Tree, resource: &Resource) -> Option<FinishedFile> {
         let ensure = resource.parameter("ensure");
-        if ensure
-            .and_then(Value::as_str)
-            .is_some_and(|ensure| !matches!(ensure, "file" | "present"))
-        {
+        if !matches!(ensure.and_then(Value::as_str), None | Some("file" | "present")) {
             return None;
         }
         let mut file = FinishedFile { path: path_of(resource), ..FinishedFile::default() };
@@ -119,10 +116,9 @@ impl HostCatalog {
             return Ok(Some(Body::Value(value.clone())));
         }
         let Some(source) = resource.parameter("source") else {
-            return resource
-                .other_parameters
-                .as_ref()
-                .map_or(Ok(None), |others| Err(reason_of(others)));
+            // Parameters with unknown names, as from `* => $opaque`, may have either.
+            let others = resource.other_parameters.as_ref();
+            return others.map_or(Ok(None), |others| Err(reason_of(others)));
         };
         let (path, bytes) = first_served(tree, source)?;
         let text = String::from_utf8_lossy(&bytes);
@@ -140,7 +136,7 @@ impl HostCatalog {
     }
 }
 
-/// A secret path is hidden.
+/// Returns the path of the file that a resource manages, with any secret in it hidden.
 pub(super) fn path_of(resource: &Resource) -> String {
     let path = resource.parameter("path").or_else(|| resource.parameter("name"));
     forms::bare(path.unwrap_or(&resource.title))

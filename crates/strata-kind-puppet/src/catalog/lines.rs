@@ -1,4 +1,6 @@
-//! Where each line of a content comes from.
+//! Explains a rendered file line by line: which line of a template wrote each, and which keys and facts went into it.
+//!
+//! A line consists of *pieces*, such as the fixed text of a template and the result of a tag. Each has its origins.
 
 use std::sync::OnceLock;
 
@@ -19,7 +21,8 @@ pub(crate) fn has_lines(value: &Value) -> bool {
     if value.marks().is_empty() { has_break(value) } else { has_break(&value.unmark().0) }
 }
 
-/// Finds the key for a place in the data. An element that code moves to another collection keeps only its place.
+/// Finds the key for a location in the data. An element that code moves to another collection keeps only its location.
+#[derive(Default)]
 pub(super) struct WrittenKeys {
     found: Vec<(Key, Value)>,
     by_origin: OnceLock<HashMap<Origin, Key>>,
@@ -30,6 +33,7 @@ impl WrittenKeys {
         Self { found, by_origin: OnceLock::new() }
     }
 
+    /// Turns a bare location into a [`Cause::Data`], if it is in the value of a key that was looked up.
     fn with_key(&self, cause: Cause) -> Cause {
         let Cause::Code(origin) = cause else { return cause };
         let keys = self.by_origin.get_or_init(|| {
@@ -71,6 +75,7 @@ impl HostCatalog {
         all
     }
 
+    /// Lists the keys, the defaults and the facts that a line depends on.
     fn inputs_of(&self, line: &Line) -> Vec<Reason> {
         // The last piece is usually the line break, which has only the conditions that all pieces share.
         let (others, last) = line.origins.split_at(line.last_piece);
@@ -94,23 +99,22 @@ impl HostCatalog {
         if let Some((path, line)) = line.copied_from {
             return Some((Location { file: path.to_string(), line }, true));
         }
-        let in_code = |origin: &Origin| match self
-            .written_keys
-            .with_key(*self.catalog.causes(*origin).first()?)
-        {
-            Cause::Code(place) => place.address(),
-            _ => None,
+        let in_code = |origin: &Origin| {
+            let cause = self.written_keys.with_key(*self.catalog.causes(*origin).first()?);
+            if let Cause::Code(place) = cause { place.address() } else { None }
         };
         let address = line.origins[line.last_piece..].iter().find_map(in_code)?;
         let file = self.sources.file_at(address)?;
         let mut location = Location::at(address, &self.sources)?;
         let mut first = location.line;
-        if let Some(previous) =
-            previous.filter(|previous| line.continues && previous.file == location.file)
+        if line.continues
+            && let Some(previous) = previous
+            && previous.file == location.file
         {
             location.line = previous.line;
             first = previous.line + 1;
         }
+        // A line of one piece may be in the template as it is.
         if line.last_piece == 0 {
             for number in first..first + MAX_SKIPPED_LINES {
                 if file.line(number).is_some_and(|written| written.trim() == line.shown.trim()) {

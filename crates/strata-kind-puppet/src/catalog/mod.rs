@@ -1,6 +1,7 @@
 //! Catalogs: what the Puppet code of a site does with the data of a host.
 //!
-//! [`strata_puppet`] evaluates the code. This module answers its questions from the facts and the tree.
+//! [`strata_puppet`] evaluates the code. This module answers its questions from the facts and the tree, and marks
+//! the secrets in the result. A value that Strata cannot know, such as an encrypted one, is *opaque*.
 
 mod backends;
 pub(crate) mod concat;
@@ -22,7 +23,7 @@ mod unlogged;
 pub(crate) mod variables;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{Dialect, MapScope, Tree};
@@ -46,6 +47,7 @@ pub use finished::FinishedFile;
 pub(crate) use kept::KeptCatalogs;
 use lines::WrittenKeys;
 pub(crate) use lines::has_lines;
+use preview::Preview;
 pub(crate) use preview::Withheld;
 pub(crate) use sample::hides_classes;
 use sample::{Doubts, Indexed};
@@ -56,34 +58,33 @@ pub(crate) use unlogged::{Unlogged, is_content};
 pub use variables::main_manifest;
 
 /// The catalog of one host, with what is needed to show it.
+#[derive(Default)]
 pub struct HostCatalog {
     /// Its secrets are marked. [`forms`] hides them.
     pub catalog: Catalog,
     /// The variables of the host that were read or looked for, such as `facts.os.family`. They are sorted.
     pub facts: Vec<String>,
-    /// Those of them that are opaque: the reason of each, and its name.
+    /// The variables that were read and are opaque, each as its reason and its name.
     pub(crate) unknown_facts: Vec<(String, String)>,
     /// What the catalog of a [typical host](Fleet::typical_catalog) rests on.
     pub assumptions: BTreeSet<Assumption>,
     /// The files that its locations refer to.
     pub sources: Arc<SourceMap>,
     /// The root keys that lookups have found, also those in Ruby.
-    found_keys: Vec<Key>,
+    pub(crate) found_keys: Vec<Key>,
     written_keys: WrittenKeys,
     /// The paths of the data files that its lookups have read, apart from levels in Ruby.
     pub(crate) data_paths: BTreeSet<String>,
     pub(crate) secret_inputs: SecretInputs,
-    /// Whether a function of a level has given no answer, or may have had other files.
+    /// Whether a lookup has met a level that gave no answer, such as Vault, or whose path has an unknown variable.
     pub(crate) has_unknown_level: bool,
-    /// Whether it has gone on after an error in the data. Its keys are then not all that it has read.
+    /// Whether the evaluation has gone on after a failed lookup. `found_keys` then lacks the keys of that lookup.
     pub(crate) has_failed_lookup: bool,
+    /// Whether a file that a sample only may read could have changed the result of a lookup.
+    is_in_doubt: bool,
 }
 
 impl HostCatalog {
-    pub(crate) fn found_keys(&self) -> &[Key] {
-        &self.found_keys
-    }
-
     /// Lists the root keys that the code has asked for. A key may come more than once.
     pub(crate) fn root_keys(&self) -> impl Iterator<Item = &'static str> {
         let asked =
@@ -100,25 +101,38 @@ struct Target<'t> {
     data: HostData<'t>,
 }
 
+/// How to evaluate the code for a host.
+#[derive(Clone, Copy, Default)]
+struct Evaluation<'p> {
+    mode: Mode,
+    doubts: Doubts,
+    preview: Option<&'p Preview>,
+}
+
+#[derive(Clone, Copy, Default)]
+enum Mode {
+    /// Hosts [share work](Environment::compile_with_replays). If they cannot, it starts again as `Plain`.
+    #[default]
+    WithReplays,
+    Plain,
+    /// It also records where each value comes from.
+    Explained,
+}
+
 impl Fleet {
     /// Evaluates the Puppet code for a host. It fails where Puppet is certain to fail.
     ///
     /// This needs a stack of 8 MiB, as [`map_deep`](strata_site::parallel::map_deep) gives.
     pub fn catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        match self.place(host).0.site.take_compiled() {
-            Some(compiled) => Ok(compiled),
-            None => {
-                self.evaluate(host, &|environment, target| environment.compile_with_replays(target))
-            }
-        }
+        let kept =
+            self.site_of(host).compiled.lock().unwrap_or_else(PoisonError::into_inner).take();
+        kept.map_or_else(|| self.evaluate(host, Evaluation::default()), Ok)
     }
 
     /// Like [`Self::catalog`], and keeps all that [`HostCatalog::reasons`] needs.
     pub fn explained_catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        match self.explained.take(host) {
-            Some(kept) => Ok(kept),
-            None => self.evaluate(host, &|environment, target| Some(environment.explain(target))),
-        }
+        let how = Evaluation { mode: Mode::Explained, ..Evaluation::default() };
+        self.explained.take(host).map_or_else(|| self.evaluate(host, how), Ok)
     }
 
     /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].
@@ -129,85 +143,83 @@ impl Fleet {
 
     /// Returns the errors of [`Self::catalog`], without the further evaluations that only improve a catalog.
     pub(crate) fn errors_of_catalog(&self, host: HostId) -> Option<Diagnostics> {
-        let run: Run<'_> = &|environment, target| environment.compile_with_replays(target);
-        self.evaluate_once(host, run, Doubts::Opaque, SecretInputs::default()).err()
+        self.evaluate_once(host, Evaluation::default(), SecretInputs::default()).err()
     }
 
     /// Reads what all catalogs need, on all cores. A first use in parallel work would have only one.
     pub fn prepare_catalogs(&self) {
-        for part in &self.parts {
-            part.site.code.prepare_secrets();
+        for site in self.sites() {
+            site.code.prepare_secrets();
         }
     }
 
-    fn evaluate(&self, host: HostId, run: Run<'_>) -> Result<HostCatalog, Diagnostics> {
-        let (mut catalog, is_in_doubt) = self.evaluate_with(host, run, Doubts::Opaque)?;
-        if !is_in_doubt || !hides_classes(&catalog) {
+    /// Evaluates a host. If doubts hide the classes of a sample, it tries again without them: see [`sample`].
+    fn evaluate(&self, host: HostId, how: Evaluation<'_>) -> Result<HostCatalog, Diagnostics> {
+        let mut catalog = self.evaluate_with_secrets(host, how)?;
+        if !catalog.is_in_doubt || !hides_classes(&catalog) {
             return Ok(catalog);
         }
-        Ok(match self.evaluate_with(host, run, Doubts::Ignored) {
-            Ok((likely, _)) => sample::more_telling(catalog, likely),
-            Err(errors) => {
-                catalog.catalog.possible_errors.extend(errors);
-                catalog
-            }
-        })
+        match self.evaluate_with_secrets(host, Evaluation { doubts: Doubts::Ignored, ..how }) {
+            Ok(likely) => catalog = sample::more_telling(catalog, likely),
+            Err(errors) => catalog.catalog.possible_errors.extend(errors),
+        }
+        Ok(catalog)
     }
 
-    /// Also returns whether a lookup of a sample was in doubt.
-    fn evaluate_with(
+    /// Evaluates a host, and a second time if the first catalog may show the input of a secret.
+    fn evaluate_with_secrets(
         &self,
         host: HostId,
-        run: Run<'_>,
-        doubts: Doubts,
-    ) -> Result<(HostCatalog, bool), Diagnostics> {
-        let (mut result, mut is_in_doubt) =
-            self.evaluate_once(host, run, doubts, SecretInputs::default())?;
+        how: Evaluation<'_>,
+    ) -> Result<HostCatalog, Diagnostics> {
+        let mut result = self.evaluate_once(host, how, SecretInputs::default())?;
         if secrets::may_show(&result.catalog, &result.secret_inputs) {
             // With the inputs marked from the start, the marks tell a copy from a coincidence.
-            (result, is_in_doubt) = self.evaluate_once(host, run, doubts, result.secret_inputs)?;
+            result = self.evaluate_once(host, how, result.secret_inputs)?;
         }
-        let code = &self.place(host).0.site.code;
+        let code = &self.site_of(host).code;
         result.secret_inputs.forget_literals(|text| is_fixed_text(code, &result.catalog, text));
         secrets::hide_in_contents(&mut result.catalog, &result.secret_inputs);
-        Ok((result, is_in_doubt))
+        Ok(result)
     }
 
+    /// Runs the code. Its lookups mark `secret_inputs` as secrets.
     fn evaluate_once(
         &self,
         host: HostId,
-        run: Run<'_>,
-        doubts: Doubts,
+        how: Evaluation<'_>,
         secret_inputs: SecretInputs,
-    ) -> Result<(HostCatalog, bool), Diagnostics> {
+    ) -> Result<HostCatalog, Diagnostics> {
         let (part, local) = self.place(host);
         let site = &part.site;
         let facts = &self.facts[host as usize];
         let data = site.data();
-        let indexed = Indexed { site, host: local, doubts };
-        let mut target = Target {
-            classes: facts.classes().clone(),
-            ..Target::new(data.scope(facts), HostData::new(data, Some(indexed)))
-        };
+        let indexed = Indexed { site, host: local, doubts: how.doubts };
+        let mut target = Target::new(data.scope(facts), HostData::new(data, Some(indexed)));
+        target.classes = facts.classes().clone();
+        target.facts.preview = how.preview.cloned();
         target.data.secret_inputs = secret_inputs;
         target.data.guesses.clone_from(&self.guesses);
+
         let environment = site.code.environment();
+        let mut run = || match how.mode {
+            Mode::WithReplays => environment.compile_with_replays(&mut target),
+            Mode::Plain => Some(environment.compile(&mut target)),
+            Mode::Explained => Some(environment.explain(&mut target)),
+        };
         let result = if parallel::is_worker() {
-            run(environment, &mut target)
+            run()
         } else {
+            // Another core is free to parse the manifests that may be needed next.
             let (reader, guard) = environment.reader_ahead();
             parallel::with_help(reader, || {
                 let _guard = guard;
-                run(environment, &mut target)
+                run()
             })
         };
         let Some(result) = result else {
-            let preview = target.facts.preview;
-            let plain: Run<'_> = &|environment, target| {
-                target.facts.preview.clone_from(&preview);
-                Some(environment.compile(target))
-            };
-            return self.evaluate_once(host, plain, doubts, target.data.secret_inputs);
+            let plain = Evaluation { mode: Mode::Plain, ..how };
+            return self.evaluate_once(host, plain, target.data.secret_inputs);
         };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
         mark_secrets(&mut catalog, &target.data.found_values, &mut target.data.secret_inputs);
@@ -221,13 +233,14 @@ impl Fleet {
             found_keys: target.data.found_keys,
             has_unknown_level: target.data.has_unknown_level,
             has_failed_lookup: target.data.has_failed_lookup,
+            is_in_doubt: target.data.is_in_doubt,
             written_keys: WrittenKeys::new(target.data.found_values),
             secret_inputs: target.data.secret_inputs,
         };
         if site.is_typical {
             self.add_assumptions(host, &mut catalog);
         }
-        Ok((catalog, target.data.is_in_doubt))
+        Ok(catalog)
     }
 }
 
@@ -240,10 +253,6 @@ fn is_fixed_text(code: &code::LazyCode, catalog: &Catalog, text: &str) -> bool {
         template.contains(text) && template.lines().any(|line| line.trim() == text)
     })
 }
-
-/// `None` asks for an evaluation without replays.
-type Run<'r> =
-    &'r (dyn Fn(&Environment, &mut Target<'_>) -> Option<Result<Catalog, Diagnostics>> + Sync);
 
 /// Says why a value is opaque, such as the condition of a resource or the cause of a gap.
 pub fn reason_of(value: &Value) -> String {
@@ -309,15 +318,11 @@ impl strata_puppet::Host for Target<'_> {
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
         let value = self.facts.get(name, path)?;
-        Some(
-            self.data
-                .sample()
-                .and_then(|sample| sample.untyped(name, path, &value))
-                .unwrap_or(value),
-        )
+        let untyped = self.data.sample().and_then(|sample| sample.untyped(name, path, &value));
+        Some(untyped.unwrap_or(value))
     }
 
-    /// Both sides of a diff have the same facts for a name, and most facts then stay on the disk.
+    /// The host's name stands for all of its facts, so that they need not be read. In a diff, both sides have the same.
     fn identity_of_facts(&mut self) -> Value {
         self.facts.may_read_all = true;
         Value::string(self.name.as_str())

@@ -1,11 +1,13 @@
-//! Catalogs of a host with the facts that it would send after an upgrade.
+//! Catalogs of a host with the facts that it would send after an upgrade to Puppet 8. Lint compares them with today's.
+//!
+//! The upgraded agent reports another version, and withholds the legacy facts, such as `osfamily`.
 
 use strata_diagnostics::Diagnostics;
 use strata_hiera::{MapScope, Scope as _};
 use strata_site::model::HostId;
 use strata_value::{Key, Map, Value};
 
-use super::HostCatalog;
+use super::{Evaluation, HostCatalog, Mode};
 use crate::{Fleet, legacy_facts};
 
 /// The variables that have the version of Puppet.
@@ -17,7 +19,7 @@ const UPGRADED_VERSION: &str = "8.10.0";
 /// The legacy facts that a host does not send.
 #[derive(Clone, Copy)]
 pub(crate) enum Withheld {
-    /// None, and unlike in the other cases, the host keeps its version of Puppet.
+    /// No upgrade: the host sends all facts, and keeps its version. In the other cases, it reports Puppet 8.
     AsToday,
     None,
     One(Key),
@@ -61,19 +63,13 @@ impl Fleet {
         notes_hazards: bool,
     ) -> Result<HostCatalog, Diagnostics> {
         let facts = &self.facts[host as usize];
-        let code = &self.place(host).0.site.code;
+        let code = &self.site_of(host).code;
         let of_code = legacy_facts::names().filter(|name| code.sets_variable(&format!("::{name}")));
         let given = facts.parameters().iter().chain(facts.variables()).map(|entry| entry.key);
         let variables = given.chain(of_code.map(Key::new)).collect();
         let preview = Preview { withheld, variables, notes_hazards };
-        self.evaluate(host, &|environment, target| {
-            target.facts.preview = Some(preview.clone());
-            if notes_hazards {
-                Some(environment.compile(target))
-            } else {
-                environment.compile_with_replays(target)
-            }
-        })
+        let mode = if notes_hazards { Mode::Plain } else { Mode::WithReplays };
+        self.evaluate(host, Evaluation { mode, preview: Some(&preview), ..Evaluation::default() })
     }
 }
 
@@ -84,7 +80,7 @@ impl HostCatalog {
 }
 
 impl Preview {
-    /// `given` is what the host has for the variable.
+    /// Returns what code gets for a variable in the preview. `given` is what the host has for it today.
     pub(super) fn apply(
         &self,
         scope: &MapScope,
@@ -96,6 +92,7 @@ impl Preview {
             scope.lookup(&format!("facts.{}", legacy_facts::equal_fact(fact.as_str()?)?))
         };
         let version = Value::string(UPGRADED_VERSION);
+        // A fact as a variable of its own, such as `$osfamily`.
         if name.as_str() != Some("facts") {
             return match given {
                 _ if self.variables.contains(&name) => given,
@@ -104,6 +101,7 @@ impl Preview {
                 _ => given.or_else(|| derived(name)),
             };
         }
+        // One entry of `$facts`, which needs only a map with that entry, or else all of `$facts`.
         match (path.first(), given.as_ref().and_then(Value::as_map)) {
             (Some(fact), _) if self.withholds(*fact) => Some(Value::map(Map::default())),
             (Some(&fact), Some(facts))
@@ -121,6 +119,7 @@ impl Preview {
         }
     }
 
+    /// Whether a fact is a version of Puppet that the upgrade changes.
     fn upgrades(&self, fact: Key, given: &Value) -> bool {
         !matches!(self.withheld, Withheld::AsToday)
             && fact.as_str().is_some_and(|name| VERSIONS.contains(&name))

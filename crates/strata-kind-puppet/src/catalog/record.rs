@@ -3,10 +3,9 @@
 use strata_diagnostics::Span;
 use strata_puppet::catalog::Lookup;
 use strata_puppet::catalog::forms::{self, Secrets, data};
-use strata_site::model::Location;
 use strata_site::model::reason::{optional, reason_record};
 use strata_site::model::records::{Field, list, record};
-use strata_value::{Map, Value};
+use strata_value::{Entry, Map, Value};
 
 use super::{Content, FinishedFile, HostCatalog, Reason, Resource};
 
@@ -62,17 +61,13 @@ impl HostCatalog {
 
     /// Lists the variables and the attributes that have an opaque part: `$name` and `File[/a].content`.
     pub fn opaque_names(&self, resources: &[&Resource]) -> Vec<String> {
-        let opaque_in = |map: &'_ Map| -> Vec<_> {
-            map.iter()
-                .filter(|entry| forms::is_opaque(&entry.value))
-                .map(|entry| entry.key)
-                .collect()
-        };
-        let variables = opaque_in(&self.catalog.variables);
-        let mut names: Vec<_> = variables.iter().map(|name| format!("${name}")).collect();
+        let is_opaque = |entry: &&Entry| forms::is_opaque(&entry.value);
+        let variables = self.catalog.variables.iter().filter(is_opaque);
+        let mut names: Vec<_> = variables.map(|entry| format!("${}", entry.key)).collect();
         for resource in resources {
-            let attributes = opaque_in(&resource.parameters);
-            names.extend(attributes.iter().map(|name| format!("{}.{name}", resource.reference())));
+            for entry in resource.parameters.iter().filter(is_opaque) {
+                names.push(format!("{}.{}", resource.reference(), entry.key));
+            }
         }
         names
     }
@@ -91,7 +86,7 @@ impl HostCatalog {
         ]
     }
 
-    /// Lists the lines of the attributes for which they say more than the value does.
+    /// Returns the field `lines`, with the lines of each text that is explained or has secret parts.
     fn lines_of_attributes(&self, resource: &Resource, explains: bool) -> Option<Field> {
         let mut all = Vec::new();
         for entry in &resource.parameters {
@@ -106,16 +101,14 @@ impl HostCatalog {
 
     fn line_records(&self, content: &Content, explains: bool) -> Value {
         if !explains {
-            return list(
-                content.lines.iter().map(|line| record([("text", Value::string(&line.shown))])),
-            );
+            let texts = content.lines.iter().map(|line| Value::string(&line.shown));
+            return list(texts.map(|text| record([("text", text)])));
         }
         list(self.explain_lines(content).iter().map(|line| line.record(true)))
     }
 
     fn placed(&self, reason: Value, span: Span) -> Vec<Field> {
-        let location = Location::at(span.start, &self.sources).filter(|_| !span.is_none());
-        vec![("reason", reason), ("location", optional(location.as_ref()))]
+        vec![("reason", reason), ("location", optional(self.locate(span).as_ref()))]
     }
 
     fn explanation(&self, resource: &Resource) -> [Field; 3] {

@@ -10,18 +10,15 @@ use super::HostCatalog;
 use crate::Fleet;
 
 impl Fleet {
+    /// Checks a host's catalog as its agent would before applying it.
     pub(crate) fn check_run(&self, host: HostId, compiled: &HostCatalog) -> RunReport {
-        let (part, local) = self.place(host);
-        let facts = &part.site.hosts[local];
+        let facts = self.scope_of(host);
+        let is_sample = self.has_samples();
         // The family tells Windows from the others too.
         let system = facts.lookup("facts.kernel").or_else(|| facts.lookup("facts.os.family"));
         // The system of a sample is a guess, so its paths may be those of any system.
-        let system = system.filter(|_| !self.has_samples());
-        let machine = Machine::new(
-            system.as_ref().and_then(Value::as_str),
-            self.has_samples(),
-            suggests_secret,
-        );
-        part.site.code.environment().check_run(&compiled.catalog, machine)
+        let system = if is_sample { None } else { system.as_ref().and_then(Value::as_str) };
+        let machine = Machine::new(system, is_sample, suggests_secret);
+        self.site_of(host).code.environment().check_run(&compiled.catalog, machine)
     }
 }

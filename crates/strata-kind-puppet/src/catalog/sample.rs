@@ -28,9 +28,11 @@ pub(super) struct Indexed<'s> {
 }
 
 /// What a lookup gives if its value is in doubt.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Doubts {
+    #[default]
     Opaque,
+    /// The sample's own value, if it has one.
     Ignored,
 }
 
@@ -50,18 +52,15 @@ impl Indexed<'_> {
         // Certificates and Facter's versions have only strings.
         let is_string =
             own.starts_with("trusted.") || own.contains("release") || own.contains("version");
-        let mut in_paths =
-            self.site.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
+        let mut in_paths = self.site.hierarchy.level_variables();
         if is_string || !in_paths.any(|used| short_name(&used.name) == own) {
             return None;
         }
-        Some(opaque::value(
-            &format!("the sample does not say whether `{own}` is a string"),
-            &[leaf],
-        ))
+        let reason = format!("the sample does not say whether `{own}` is a string");
+        Some(opaque::value(&reason, &[leaf]))
     }
 
-    /// Returns the [inputs](Question::inputs_of) of a lookup that `is_wanted`.
+    /// Returns the [inputs](Question::inputs_of) of a lookup, as the identity of an opaque result, if `is_wanted`.
     ///
     /// Code may compute a variable that the sample lacks, so the value that `scope` has for it is an input too.
     pub(super) fn inputs(
@@ -77,9 +76,8 @@ impl Indexed<'_> {
             return None;
         }
         let mut inputs = vec![question.inputs_of(self.host)];
-        inputs.extend(
-            question.open_variables(self.host).iter().filter_map(|name| scope.lookup(name)),
-        );
+        let open = question.open_variables(self.host);
+        inputs.extend(open.iter().filter_map(|name| scope.lookup(name)));
         Some(Value::list(inputs))
     }
 }

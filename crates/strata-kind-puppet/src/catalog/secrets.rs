@@ -1,4 +1,8 @@
 //! Marks the secrets that only a whole catalog shows. Lookups have marked the others.
+//!
+//! Say that code has `content => Sensitive("pw=${pw}")`, and that `$pw` comes from a plain key of the data.
+//! The content is *concealed*: the code has made it a secret. The key's value is an *input* of that secret, and must
+//! be hidden too. So must each *copy* of either, such as the parameter `pw` of the class.
 
 use std::cell::{LazyCell, RefCell};
 
@@ -52,28 +56,33 @@ pub(super) fn mark_secrets(
 
     let of_data = found.iter().map(|(key, value)| (key.as_str(), value));
     let of_code = arguments.iter().flatten().map(|entry| (None, &entry.value));
-    let sources = {
-        let shown = LazyCell::new(|| {
-            let (files, others): (Vec<_>, Vec<_>) =
-                managed_values(catalog).into_iter().partition(|value| has_lines(value));
-            let mut text = shown_text(others);
-            // The data names a class in lower case, unlike its title.
-            text.extend(catalog.classes.iter().flat_map(|class| [&class.name, "\0"]));
-            (text, shown_text(files))
-        });
-        // A password that one file conceals is often in another file that does not.
-        let is_shown = |text: &str| {
-            let (attributes, files) = &*shown;
-            attributes.contains(text) || !is_distinctive(text) && files.contains(text)
-        };
-        let locate = |origin| written_at(catalog, origin);
-        concealed.into_inner().sources(of_data.chain(of_code), locate, is_shown)
-    };
-    inputs.extend(&sources);
+    inputs.extend(&find_inputs(catalog, &concealed.into_inner(), of_data.chain(of_code)));
     if !inputs.is_empty() {
         let copies = Copies::of_inputs(catalog, inputs);
         mark(catalog, |leaf| copies.has(leaf));
     }
+}
+
+/// Finds the `candidates` that have gone into a concealed value. Each has the key by which it was looked up, if any.
+fn find_inputs<'v>(
+    catalog: &Catalog,
+    concealed: &Concealed,
+    candidates: impl Iterator<Item = (Option<&'v str>, &'v Value)>,
+) -> SecretInputs {
+    let shown = LazyCell::new(|| {
+        let (files, others): (Vec<_>, Vec<_>) =
+            managed_values(catalog).into_iter().partition(|value| has_lines(value));
+        let mut attributes = shown_text(others);
+        // The data names a class in lower case, unlike its title.
+        attributes.extend(catalog.classes.iter().flat_map(|class| [&class.name, "\0"]));
+        (attributes, shown_text(files))
+    });
+    // A distinctive text in a file does not count as public: a password that one file conceals is often in another.
+    let is_shown = |text: &str| {
+        let (attributes, files) = &*shown;
+        attributes.contains(text) || !is_distinctive(text) && files.contains(text)
+    };
+    concealed.sources(candidates, |origin| written_at(catalog, origin), is_shown)
 }
 
 /// Hides the secrets that no mark has followed into a content, such as literals in code.
@@ -85,7 +94,8 @@ pub(super) fn hide_in_contents(catalog: &mut Catalog, inputs: &SecretInputs) {
     }
 }
 
-/// Hides all of each attribute with secret pieces that is concealed, or has a secret by content outside them.
+/// Usually only the secret pieces of a text are hidden. This hides the whole text if the other pieces are not safe:
+/// the text is among the `hidden` values, or those pieces have a secret by their content.
 fn hide_whole_texts(catalog: &mut Catalog, hidden: &[Value], concealed: &mut Concealed) {
     let hidden = LazyCell::new(|| shown_text([&Value::list(hidden.to_vec()).unmark_deep().0]));
     let mut whole = Vec::new();
@@ -105,7 +115,7 @@ fn hide_whole_texts(catalog: &mut Catalog, hidden: &[Value], concealed: &mut Con
     catalog.hide_whole(&Value::list(whole));
 }
 
-/// Whether a value that is not marked has the text of an input, by chance or because it is computed from it.
+/// Whether an unmarked value contains the text of an input, by chance or because it is computed from that input.
 pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
     if inputs.is_empty() {
         return false;
@@ -117,7 +127,7 @@ pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
     inputs.texts().any(|text| shown.contains(text))
 }
 
-/// Leaves by their origin and content. Both stay the same while code passes a value on.
+/// A set of secret leaves. A copy is known by its origin and content, which stay the same while code passes it on.
 #[derive(Default)]
 struct Copies {
     /// Spares most leaves the hashing of their content.
@@ -129,9 +139,10 @@ impl Copies {
     fn of_sensitive(catalog: &Catalog) -> Self {
         let mut copies = Self::default();
         for value in values(catalog).filter(|value| value.contains_marks()) {
-            for (_, leaf) in value.leaves().filter(|(_, it)| it.marks().contains(Marks::SENSITIVE))
-            {
-                copies.add(leaf);
+            for (_, leaf) in value.leaves() {
+                if leaf.marks().contains(Marks::SENSITIVE) {
+                    copies.add(leaf);
+                }
             }
         }
         copies
@@ -168,6 +179,7 @@ impl Copies {
     }
 }
 
+/// Marks each leaf that `is_secret`, and each collection that is a secret by its content.
 fn mark(catalog: &mut Catalog, is_secret: impl Fn(&Value) -> bool) {
     catalog.change_values(|value| {
         // Many parameters are flags, which are never secrets.
@@ -199,11 +211,8 @@ fn has_secret_text(leaf: &Value) -> bool {
 
 /// Lists all values that a catalog shows.
 fn values(catalog: &Catalog) -> impl Iterator<Item = &Value> {
-    let entries = catalog
-        .resources
-        .iter()
-        .flat_map(|resource| &resource.parameters)
-        .chain(&catalog.variables);
+    let parameters = catalog.resources.iter().flat_map(|resource| &resource.parameters);
+    let entries = parameters.chain(&catalog.variables);
     let titles = catalog.resources.iter().map(|resource| &resource.title);
     entries.map(|entry| &entry.value).chain(titles).chain(&catalog.notices)
 }

@@ -1,4 +1,4 @@
-//! Finds what a template has become in the catalog of a host.
+//! Finds what a template has become in the catalog of a host, for the preview in an editor.
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path::clean;
@@ -27,18 +27,14 @@ impl Fleet {
         let path = clean(path);
         let is_from_template = |line: &Line| {
             let addresses = line.origins.iter().filter_map(|origin| origin.address());
-            addresses
-                .filter_map(|address| evaluated.sources.file_at(address))
-                .any(|file| file.name() == path)
+            let mut files = addresses.filter_map(|address| evaluated.sources.file_at(address));
+            files.any(|file| file.name() == path)
         };
         let mut all: Vec<Rendering> = Vec::new();
-        // A defined type passes a text on to the resources inside it, which say more.
+        // A defined type passes its text on to a `File` inside it. Go backwards, so that the `File` is the one listed.
         for resource in evaluated.catalog.resources.iter().rev() {
-            for content in resource
-                .parameters
-                .iter()
-                .filter_map(|entry| evaluated.catalog.content(&entry.value))
-            {
+            for entry in &resource.parameters {
+                let Some(content) = evaluated.catalog.content(&entry.value) else { continue };
                 let text = content.shown();
                 if content.lines.iter().any(is_from_template)
                     && all.iter().all(|earlier| earlier.text != text)
@@ -50,16 +46,14 @@ impl Fleet {
         Ok(all)
     }
 
-    /// Finds hosts whose catalogs read the template at `path`. After each few, it asks whether to go on.
+    /// Finds hosts whose catalogs read the template at `path`. If there is none, it returns the first that fails.
     ///
-    /// `goes_on` gets the number of hosts that were found so far. If it finds none, it returns the first that has no catalog.
+    /// Before each batch of hosts, `goes_on` gets the number found so far, and can end the search.
     pub fn readers_of_template(&self, path: &str, goes_on: &dyn Fn(usize) -> bool) -> Vec<HostId> {
         let path = clean(path);
         let reads = |host: &HostId| {
-            let evaluated = self.typical_catalog(*host, false);
-            evaluated
-                .ok()
-                .map(|evaluated| evaluated.catalog.files.iter().any(|file| clean(file) == path))
+            let evaluated = self.typical_catalog(*host, false).ok()?;
+            Some(evaluated.catalog.files.iter().any(|file| clean(file) == path))
         };
         // Hosts with one role have similar names, so this takes large steps through the list.
         let count = self.hosts().len() as HostId;

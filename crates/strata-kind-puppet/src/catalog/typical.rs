@@ -1,17 +1,18 @@
 //! Catalogs of the typical hosts of [samples](crate::samples).
+//!
+//! The catalog of a sample such as `role=web` is mostly opaque, because it lacks most facts. So commands show the
+//! catalog of one made-up host that fits the sample, together with the [assumptions](Assumption) that it rests on.
 
-use std::collections::BTreeSet;
 use std::mem;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_hiera::{Facts, Scope as _};
-use strata_site::model::{Assumption, HostId, SecretInputs};
+use strata_site::model::{Assumption, HostId};
 use strata_value::Value;
 
 use super::data::HostData;
-use super::lines::WrittenKeys;
-use super::{Catalog, HostCatalog, Target};
+use super::{HostCatalog, Target};
 use crate::{Fleet, Site};
 
 impl Fleet {
@@ -48,19 +49,7 @@ impl Fleet {
 
     /// Returns a catalog with nothing in it, for the side of a diff that lacks a host.
     pub(crate) fn empty_catalog(&self, host: HostId) -> HostCatalog {
-        HostCatalog {
-            catalog: Catalog::default(),
-            facts: Vec::new(),
-            unknown_facts: Vec::new(),
-            assumptions: BTreeSet::new(),
-            sources: Arc::clone(self.tree(host).sources()),
-            found_keys: Vec::new(),
-            data_paths: BTreeSet::new(),
-            written_keys: WrittenKeys::new(Vec::new()),
-            secret_inputs: SecretInputs::default(),
-            has_unknown_level: false,
-            has_failed_lookup: false,
-        }
+        HostCatalog { sources: Arc::clone(self.tree(host).sources()), ..HostCatalog::default() }
     }
 
     pub(super) fn add_assumptions(&self, host: HostId, result: &mut HostCatalog) {

@@ -1,4 +1,6 @@
-//! The attributes that Puppet keeps out of its logs, although they are not `Sensitive`.
+//! The attributes that Puppet keeps out of its logs, although they are not `Sensitive`. Strata hides them too.
+//!
+//! They are passwords, such as that of a `user`, and the content of files with `show_diff => false`.
 
 use std::sync::LazyLock;
 
@@ -24,7 +26,7 @@ impl<'c> Unlogged<'c> {
         Self { assemblers: catalog.resources.iter().filter(is_wanted).collect() }
     }
 
-    /// Whether that which a resource writes is hidden, be it in an attribute or behind `source`.
+    /// Whether the content that a resource writes is hidden, whether it is in an attribute or in a `source` file.
     pub(crate) fn hides_content(&self, resource: &Resource) -> bool {
         shows_no_diff(resource) || self.assemblers.iter().any(|file| may_be_part_of(resource, file))
     }
@@ -38,12 +40,9 @@ impl<'c> Unlogged<'c> {
             }
         }
         if self.hides_content(resource) {
-            for entry in &resource.parameters {
-                let name = entry.key.as_str().unwrap_or_default();
-                if is_content(name) {
-                    values.push(&entry.value);
-                }
-            }
+            let entries = resource.parameters.iter();
+            let contents = entries.filter(|entry| entry.key.as_str().is_some_and(is_content));
+            values.extend(contents.map(|entry| &entry.value));
         }
         values
     }

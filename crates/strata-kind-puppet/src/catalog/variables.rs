@@ -1,13 +1,15 @@
 //! The variables that a host gets from the main manifest, and where any variable comes from.
+//!
+//! A level such as `roles/%{role}.yaml` may need a variable that `site.pp` computes. Hiera asks for it through
+//! [`MainManifest`], and this module evaluates the manifest to answer.
 
-use std::panic::AssertUnwindSafe;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashSet;
 use strata_diagnostics::Diagnostic;
-use strata_hiera::index::Level;
 use strata_hiera::{Assignment, DECRYPTED, MainManifest, MapScope, Scope as _, Tree};
-use strata_puppet::{Environment, GlobalVariable, opaque};
+use strata_puppet::{GlobalVariable, opaque};
 use strata_site::fleet::variable::{Source, Variable};
 use strata_site::model::HostId;
 use strata_site::model::marks::replace_leaves;
@@ -17,6 +19,7 @@ use strata_value::{Key, Origin};
 use super::Target;
 use super::data::{Data, HostData};
 use crate::code::LazyCode;
+use crate::hierarchy::root_variable;
 use crate::{Fleet, Site};
 
 /// Reads nothing until a host lacks a variable.
@@ -28,22 +31,16 @@ struct LazyManifest {
 
 /// Evaluates the main manifest of a tree on demand. Pass it to [`Tree::with_main_manifest`].
 pub fn main_manifest(tree: Tree) -> Arc<dyn MainManifest> {
-    let manifest = LazyManifest { code: LazyCode::of(&tree), tree, data: OnceLock::new() };
-    Arc::new(Shared(AssertUnwindSafe(manifest)))
+    Arc::new(LazyManifest { code: LazyCode::of(&tree), tree, data: OnceLock::new() })
 }
 
-/// A panic leaves the caches inside either empty or whole.
-struct Shared(AssertUnwindSafe<LazyManifest>);
+// A panic leaves the caches inside either empty or whole.
+impl UnwindSafe for LazyManifest {}
+impl RefUnwindSafe for LazyManifest {}
 
-impl Shared {
-    fn environment(&self) -> &Environment {
-        self.0.code.environment()
-    }
-}
-
-impl MainManifest for Shared {
+impl MainManifest for LazyManifest {
     fn may_set(&self, name: Key) -> bool {
-        self.environment().may_set(name)
+        self.code.environment().may_set(name)
     }
 
     fn assignment(&self, host: &MapScope, name: Key, is_top: bool) -> Option<Assignment> {
@@ -52,27 +49,23 @@ impl MainManifest for Shared {
     }
 
     fn assignments(&self, host: &MapScope, name: Key, is_top: bool) -> Vec<(Key, Assignment)> {
-        let data = self.0.data.get_or_init(|| Data::new(&self.0.tree));
+        let data = self.data.get_or_init(|| Data::new(&self.tree));
         let mut target = Target::new(host.clone(), HostData::new(data, None));
-        match self.environment().variables(&mut target, name, is_top) {
+        match self.code.environment().variables(&mut target, name, is_top) {
             Ok(variables) => {
                 let keys = &target.data.found_keys;
-                variables
-                    .into_iter()
-                    .map(|variable| (variable.name, assignment(variable, keys)))
-                    .collect()
+                let all = variables.into_iter();
+                all.map(|variable| (variable.name, assignment(variable, keys))).collect()
             }
             Err(errors) => errors.iter().take(1).map(|error| (name, failure(error))).collect(),
         }
     }
 }
 
-/// `keys` are those that the variable's code has found.
-fn assignment(
-    GlobalVariable { name, value, span, .. }: GlobalVariable,
-    keys: &[Key],
-) -> Assignment {
-    // The judge of secrets needs these variables itself, so a guess must do.
+/// Converts a variable for Hiera. `keys` are those that the manifest has looked up for it.
+fn assignment(variable: GlobalVariable, keys: &[Key]) -> Assignment {
+    let GlobalVariable { name, value, span, .. } = variable;
+    // Finding the declared secrets needs these variables, so here the names must tell.
     let is_secret = keys.iter().chain([&name]).filter_map(|key| key.as_str()).any(suggests_secret);
     let value = match opaque::reason(&value) {
         Some(reason) => Err(reason),
@@ -88,7 +81,7 @@ fn assignment(
     assignment
 }
 
-pub(crate) fn failure(error: &Diagnostic) -> Assignment {
+fn failure(error: &Diagnostic) -> Assignment {
     let place = error.primary.as_ref().map_or(Origin::NONE, |label| Origin::at(label.span.start));
     Assignment::new(Err(format!("it fails: {}", error.message)), place)
 }
@@ -96,17 +89,15 @@ pub(crate) fn failure(error: &Diagnostic) -> Assignment {
 impl Fleet {
     /// Lists the [variables](Self::variables) that choose files, as one host has them.
     pub fn variables_of(&self, host: HostId) -> Vec<Variable> {
-        let (part, local) = self.place(host);
-        let scope = &part.site.hosts[local];
+        let scope = self.scope_of(host);
         let facts = &self.facts[host as usize];
         let mut all = Vec::new();
         for name in self.variables() {
-            let root =
-                Key::new(name.trim_start_matches("::").split('.').next().unwrap_or_default());
+            let root = Key::new(root_variable(name));
+            let is_environment = root.as_str() == Some("environment");
             let source = if facts.variables().get(root).is_some() {
                 Source::Given
-            } else if facts.parameters().get(root).is_some() && root.as_str() != Some("environment")
-            {
+            } else if facts.parameters().get(root).is_some() && !is_environment {
                 Source::Classifier
             } else if let Some(assignment) = scope.assignment(name) {
                 Source::Code(self.locate(host, assignment.origin))
@@ -120,7 +111,7 @@ impl Fleet {
 
     /// See [`Site::has_variables_from_data`].
     pub fn has_variables_from_data(&self) -> bool {
-        self.parts.iter().any(|part| part.site.has_variables_from_data())
+        self.sites().any(Site::has_variables_from_data)
     }
 }
 
@@ -130,11 +121,9 @@ impl Site {
         let find = || {
             let mut keys = HashSet::new();
             if self.has_variables_from_data() {
-                for used in self.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables)
-                {
-                    let assignments =
-                        self.hosts.iter().filter_map(|host| host.assignment(&used.name));
-                    keys.extend(assignments.flat_map(|assignment| assignment.keys));
+                for used in self.hierarchy.level_variables() {
+                    let of_code = self.hosts.iter().filter_map(|host| host.assignment(&used.name));
+                    keys.extend(of_code.flat_map(|assignment| assignment.keys));
                 }
             }
             keys
@@ -147,14 +136,8 @@ impl Site {
     /// An edit of the data can then change the files of a host, which [`Self::with_files_read_again`] ignores.
     pub fn has_variables_from_data(&self) -> bool {
         let environment = self.code.environment();
-        if !environment.may_set_from_data() {
-            return false;
-        }
-        let of_levels = self.hierarchy.levels.iter().map(Level::tokens);
-        let of_files = self.hierarchy.files.iter().flat_map(|file| file.tokens.iter());
-        of_levels.chain(of_files).flat_map(|tokens| &tokens.variables).any(|used| {
-            let root = used.name.trim_start_matches("::").split('.').next().unwrap_or_default();
-            environment.may_set(Key::new(root))
-        })
+        let may_set = |name: &str| environment.may_set(Key::new(root_variable(name)));
+        environment.may_set_from_data()
+            && self.hierarchy.all_variables().any(|used| may_set(&used.name))
     }
 }

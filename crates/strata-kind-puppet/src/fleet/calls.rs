@@ -12,18 +12,16 @@ use crate::code::{Code, LazyCode, Precision};
 impl Fleet {
     /// Lists the calls in a host's code that read a key, or that compute a key which may be this one.
     pub fn calls(&self, host: HostId, key: &LookupKey) -> Vec<Call> {
-        let site = &self.place(host).0.site;
+        let site = self.site_of(host);
         let root = key.root().to_string();
         let calls =
             site.code.calls.of(&root).filter(|(_, precision)| *precision != Precision::Nothing);
         calls.filter_map(|(call, _)| call_of(call, site.sources())).collect()
     }
 
-    /// Finds the call whose merge holds for a key. With several environments, that of the first one has it.
+    /// Finds the call whose merge holds for a key, in the first environment that has such a call.
     pub fn merging_call(&self, key: &LookupKey) -> Option<Call> {
-        self.parts
-            .iter()
-            .find_map(|part| merging_call_in(&part.site.code, key, part.site.sources()))
+        self.sites().find_map(|site| merging_call_in(&site.code, key, site.sources()))
     }
 }
 
@@ -40,7 +38,6 @@ fn call_of(call: &Lookup, sources: &SourceMap) -> Option<Call> {
         function: call.function.clone(),
         merge: if let Merge::Literal(merge) = &call.merge { Some(merge.clone()) } else { None },
         is_exact: matches!(call.key.parts(), [strata_puppet::Part::Literal(_)]),
-
         location: Location::at(call.span.start, sources)?,
     })
 }

@@ -33,17 +33,12 @@ impl File<'_> {
             let site = &part.site;
             let key = site.key(Key::new(key));
             let inputs = site.inputs(&key);
-            let failures: Vec<_> = site
-                .hierarchy
-                .failures
-                .iter()
-                .filter(|failure| failure.breaks(&key.name))
-                .collect();
+            let failures = site.hierarchy.failures.iter();
+            let failures: Vec<_> = failures.filter(|failure| failure.breaks(&key.name)).collect();
+            let failing_hosts = failures.iter().map(|failure| &*failure.hosts);
             let is_in_file = |link: &Link| link.entry.is_some_and(|(id, _)| id == file);
 
-            for cohort in
-                site.cohorts(&key, &inputs, failures.iter().map(|failure| &*failure.hosts))
-            {
+            for cohort in site.cohorts(&key, &inputs, failing_hosts) {
                 let Some(position) = cohort.chain.iter().position(is_in_file) else { continue };
                 if failures.iter().any(|failure| failure.has(cohort.hosts[0])) {
                     fate.failed += cohort.hosts.len();

@@ -26,18 +26,15 @@ pub struct File<'f> {
 impl Fleet {
     /// Lists the data files that some level can name, whether or not a host reads them.
     pub fn files(&self) -> BTreeSet<&str> {
-        let files = self.parts.iter().flat_map(|part| &part.site.hierarchy.files);
+        let files = self.sites().flat_map(|site| &site.hierarchy.files);
         files.map(|file| file.text.name()).collect()
     }
 
     /// Lists where a root key is written, in the files that some host reads.
     pub fn definitions(&self, key: &str) -> Vec<Location> {
         let mut all = BTreeSet::new();
-        for Part { site, .. } in &self.parts {
-            let key = site.key(Key::new(key));
-            for link in &key.values {
-                all.extend(site.definition(*link).map(crate::keys::location_of));
-            }
+        for site in self.sites() {
+            all.extend(site.definitions(&site.key(Key::new(key))).map(crate::keys::location_of));
         }
         all.into_iter().collect()
     }
@@ -50,10 +47,7 @@ impl Fleet {
                 copies.push((part, *id));
             }
         }
-        if copies.is_empty() {
-            return None;
-        }
-        Some(File { fleet: self, copies })
+        (!copies.is_empty()).then_some(File { fleet: self, copies })
     }
 
     /// Like [`File::written`], for a file that may belong to another fleet. The secrets of both are marked.
@@ -160,5 +154,5 @@ fn sources(part: &Part, file: FileId) -> impl Iterator<Item = &Source> {
     let site = &part.site;
     let all = (0..).zip(site.hierarchy.sources.iter());
     all.filter(move |(id, source)| source.file == Some(file) && !site.is_open(*id))
-        .map(|(_, it)| it)
+        .map(|(_, source)| source)
 }

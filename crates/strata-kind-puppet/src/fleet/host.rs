@@ -15,6 +15,7 @@ use strata_value::{Origin, Value};
 
 use super::Fleet;
 use crate::code::parameter_text::parameter_text;
+use crate::hierarchy::variable_names;
 use crate::question::FleetQuestion;
 
 /// A level, resolved for one host.
@@ -112,10 +113,10 @@ impl Fleet {
 
     /// Resolves an origin in a host's tree. A data file has the same name by whichever link it was read.
     pub fn locate(&self, host: HostId, origin: Origin) -> Option<Location> {
-        let site = &self.place(host).0.site;
+        let site = self.site_of(host);
         let mut location = Location::at(origin.address()?, site.sources())?;
-        if let Some(file) = site.hierarchy.by_path.get(&location.file) {
-            site.hierarchy.files[*file].text.name().clone_into(&mut location.file);
+        if let Some(file) = site.hierarchy.file_at_path(&location.file) {
+            file.text.name().clone_into(&mut location.file);
         }
         Some(location)
     }
@@ -146,47 +147,40 @@ impl Fleet {
     ///
     /// Those of URIs are left out, because they may be credentials.
     pub fn variables(&self) -> Vec<&str> {
-        let mut names = Vec::new();
+        let levels = self.parts.iter().flat_map(super::Part::levels);
+        let with_paths = levels.filter(|level| level.paths().next().is_some());
+        let mut names: Vec<_> =
+            with_paths.flat_map(|level| variable_names(level.tokens())).collect();
         let mut seen = BTreeSet::new();
-        for level in self.parts.iter().flat_map(super::Part::levels) {
-            if level.paths().next().is_none() {
-                continue;
-            }
-            for used in &level.tokens().variables {
-                if seen.insert(used.name.as_str()) {
-                    names.push(used.name.as_str());
-                }
-            }
-        }
+        names.retain(|name| seen.insert(*name));
         names
     }
 
     /// Returns the value of a variable, such as `facts.os.family`, for a host.
     pub fn variable(&self, host: HostId, name: &str) -> Option<Value> {
-        let (part, local) = self.place(host);
-        part.site.hosts[local].lookup(name)
+        self.scope_of(host).lookup(name)
     }
 
     /// Finds the class parameter of a root key in the Puppet code of a host.
     pub fn parameter(&self, host: HostId, key: &str) -> Option<Parameter> {
-        let part = self.place(host).0;
-        let parameter = part.site.code.parameter(key)?;
+        let site = self.site_of(host);
+        let parameter = site.code.parameter(key)?;
         let is_secret = self.is_secret(&LookupKey::root_only(key));
         let default = parameter.default.as_ref().map(|default| {
             if is_secret {
                 SENSITIVE
             } else {
-                part.site.code_index().shown_member(key, "", &default.text)
+                site.code_index().shown_member(key, "", &default.text)
             }
         });
         let (class, name) = key.rsplit_once("::")?;
-        let (file, range) = part.site.sources().resolve(part.site.code.class(class)?.span)?;
+        let (file, range) = site.sources().resolve(site.code.class(class)?.span)?;
         let description = parameter_text(&file.text()[..range.start], name);
         Some(Parameter {
             description: description.filter(|text| !content::is_secret(text)),
             default: default.map(str::to_owned),
             ty: parameter.ty.as_ref().map(|ty| ty.text.clone()),
-            location: Location::at(parameter.span.start, part.site.sources())?,
+            location: Location::at(parameter.span.start, site.sources())?,
         })
     }
 }

@@ -21,10 +21,10 @@ use strata_site::model::HostId;
 use strata_site::secrets::Secrets;
 
 use super::catalog::KeptCatalogs;
+use super::hosts::Host;
 use super::question::Question;
 use super::samples::{System, TypicalHost};
 use super::{Builder, Site};
-use calls::merging_call;
 pub use file::File;
 pub use host::HostLevel;
 
@@ -50,21 +50,22 @@ pub use host::HostLevel;
 /// assert_eq!(diff.groups[0].changes[0].edit.path, "port");
 /// # Ok::<(), strata_hiera::Report>(())
 /// ```
+#[derive(Default)]
 pub struct Fleet {
     pub(crate) facts: Arc<[Facts]>,
     pub(crate) parts: Vec<Part>,
     /// For each host, its part and its id there.
     pub(crate) places: Vec<(usize, HostId)>,
-    /// Those that the site file names for samples.
+    /// The operating systems that the site file names for samples.
     pub(crate) systems: Vec<System>,
-    /// See [`Self::typical`].
+    /// For a fleet of samples, its *twin*: the fleet of their typical hosts. See [`Self::typical`].
     pub(crate) twin: OnceLock<Box<Self>>,
-    /// Of a twin, the further hosts that its diff has tried.
+    /// For a twin, the fleet of the further hosts that its diff has tried.
     pub(crate) trials: OnceLock<Box<Self>>,
-    /// It is empty unless this is such a twin.
+    /// For a twin, how each of its hosts was made up. Otherwise it is empty.
     pub(crate) typical_hosts: Arc<[TypicalHost]>,
     pub(crate) explained: KeptCatalogs,
-    /// For a published diff, the judge whose guesses the catalogs carry like secrets.
+    /// For a published diff, the rules that guess secrets. Catalogs then mark the guessed ones too.
     pub(crate) guesses: Option<Secrets>,
 }
 
@@ -85,7 +86,7 @@ impl Fleet {
 
     /// See [`Site::paths_of`].
     pub fn paths_of(&self, identity: &str) -> Vec<&str> {
-        self.parts.iter().flat_map(|part| part.site.paths_of(identity)).collect()
+        self.sites().flat_map(|site| site.paths_of(identity)).collect()
     }
 
     /// See [`Site::with_files_read_again`].
@@ -121,7 +122,7 @@ impl Fleet {
 
     /// Whether the hosts are [samples](crate::samples).
     pub fn has_samples(&self) -> bool {
-        self.parts.iter().any(|part| part.site.hosts.are_samples)
+        self.sites().any(|site| site.hosts.are_samples)
     }
 
     /// Whether the hosts are the samples of a module in its own repository. There are no real ones to fetch then.
@@ -136,17 +137,17 @@ impl Fleet {
 
     /// Lists the root keys that some host has.
     pub fn keys(&self) -> BTreeSet<&str> {
-        self.parts.iter().flat_map(|part| part.site.keys()).map(LookupKey::as_str).collect()
+        self.sites().flat_map(Site::keys).map(LookupKey::as_str).collect()
     }
 
     /// Returns the tree that a host reads.
     pub fn tree(&self, host: HostId) -> &Tree {
-        &self.place(host).0.site.tree
+        &self.site_of(host).tree
     }
 
     /// Lists the trees that the hosts read.
     pub fn trees(&self) -> impl Iterator<Item = &Tree> {
-        self.parts.iter().map(|part| &part.site.tree)
+        self.sites().map(|site| &site.tree)
     }
 
     /// Lists the hosts of each of [`Self::trees`].
@@ -167,20 +168,15 @@ impl Fleet {
 
     /// Whether the path of some level has the name of the environment.
     pub(crate) fn chooses_files_by_environment(&self) -> bool {
-        let mut paths = self
-            .parts
-            .iter()
-            .flat_map(|part| part.site.hierarchy.levels.iter())
-            .flat_map(Level::paths);
-        paths.any(|(path, _)| path.contains("environment}"))
+        let levels = self.sites().flat_map(|site| site.hierarchy.levels.iter());
+        levels.flat_map(Level::paths).any(|(path, _)| path.contains("environment}"))
     }
 
     /// Lists the data files that hosts read, but that hold a string or a list instead of keys.
     pub fn files_without_keys(&self) -> impl Iterator<Item = &str> {
-        let files = self.parts.iter().flat_map(|part| part.site.hierarchy.files_in_use());
-        files
-            .filter(|file| !file.layer.is_module() && file.has_no_keys())
-            .map(|file| file.text.name())
+        let files = self.sites().flat_map(|site| site.hierarchy.files_in_use());
+        let without_keys = files.filter(|file| !file.layer.is_module() && file.has_no_keys());
+        without_keys.map(|file| file.text.name())
     }
 
     /// Lists the [missing modules](crate::missing_modules) that the values of some keys depend on.
@@ -204,7 +200,22 @@ impl Fleet {
         (&self.parts[part], local)
     }
 
-    /// Each site comes with the ids of its hosts.
+    /// Returns the site that a host reads.
+    pub(crate) fn site_of(&self, host: HostId) -> &Site {
+        &self.place(host).0.site
+    }
+
+    /// Returns the variables of a host, as its site knows them.
+    pub(crate) fn scope_of(&self, host: HostId) -> &Host {
+        let (part, local) = self.place(host);
+        &part.site.hosts[local]
+    }
+
+    pub(crate) fn sites(&self) -> impl Iterator<Item = &Site> {
+        self.parts.iter().map(|part| &part.site)
+    }
+
+    /// Joins sites to a fleet. Each site comes with the ids of its hosts.
     pub(crate) fn of_sites(hosts: &Arc<[Facts]>, sites: Vec<(Site, Arc<[HostId]>)>) -> Self {
         let mut places = vec![(0, 0); hosts.len()];
         let mut parts = Vec::new();
@@ -214,17 +225,7 @@ impl Fleet {
             }
             parts.push(Part { site, ids, missing_modules: OnceLock::new() });
         }
-        Self {
-            facts: Arc::clone(hosts),
-            parts,
-            places,
-            systems: Vec::new(),
-            twin: OnceLock::new(),
-            trials: OnceLock::new(),
-            typical_hosts: Arc::default(),
-            explained: KeptCatalogs::default(),
-            guesses: None,
-        }
+        Self { facts: Arc::clone(hosts), parts, places, ..Self::default() }
     }
 }
 
@@ -240,11 +241,8 @@ impl Part {
         question: &Question<'_>,
     ) -> impl Iterator<Item = &String> {
         let modules = question.keys.iter().filter_map(|key| key.name.module());
-        modules.filter_map(|module| self.all_missing_modules().get(module))
-    }
-
-    fn all_missing_modules(&self) -> &BTreeSet<String> {
-        self.missing_modules.get_or_init(|| crate::missing_modules(&self.site.tree))
+        let find_missing = || crate::missing_modules(&self.site.tree);
+        modules.filter_map(move |module| self.missing_modules.get_or_init(find_missing).get(module))
     }
 
     fn has_environment_data(&self) -> bool {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use hashbrown::HashMap;
 use strata_files::Files;
-use strata_hiera::{Facts, Store};
+use strata_hiera::{Facts, Store, Tree};
 
 use super::Fleet;
 use strata_site::model::{DEFAULT_ENVIRONMENT, HostId, host_name};
@@ -13,7 +13,7 @@ impl Fleet {
     /// Returns the fleet for other hosts, while all files are as before. It resolves the levels only for the
     /// hosts that are not [clones](Facts::is_clone_of) of its own.
     ///
-    /// `has_environments` says whether this fleet is one of environments. The result
+    /// With `has_environments`, each host reads the tree of its environment, and otherwise the only one. The result
     /// is `None` if the fleet must be built again, for example because it needs another tree.
     pub fn with_hosts(
         &self,
@@ -25,10 +25,8 @@ impl Fleet {
         let mut members = vec![Vec::new(); self.parts.len()];
         for (id, host) in (0..).zip(hosts.iter()) {
             let environment = host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT);
-            let mut trees = self.trees();
-            let part =
-                trees.position(|tree| !has_environments || tree.environment() == Some(environment));
-            members[part?].push(id);
+            let is_own = |tree: &Tree| !has_environments || tree.environment() == Some(environment);
+            members[self.trees().position(is_own)?].push(id);
         }
         let mut sites = Vec::new();
         for (part, ids) in self.parts.iter().zip(members) {

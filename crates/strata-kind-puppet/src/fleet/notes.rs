@@ -1,13 +1,16 @@
-//! Says why a real host may get another value than a lookup: its code asks for a merge, or a level has no data here.
+//! The notes of `strata lookup` that say why a real host may get another value. There are two reasons:
 //!
-//! Finding the call reads the code. So a lookup does that only if its list or map shadows another value.
+//! * The code asks for a merge, as `lookup('users', Hash, 'deep')` does. Finding such a call means reading the code,
+//!   so that happens only if the value is a list or a map, and a lower level has the key too.
+//! * The `datadir` of a level is missing from the checkout.
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{Explanation, Host, LookupKey, Outcome, Query, Tree};
 use strata_site::{Call, HostId, Row};
 use strata_value::Value;
 
-use super::{Fleet, merging_call};
+use super::Fleet;
+use super::calls::merging_call;
 use crate::is_own_module;
 
 /// Names a call that would get another value than this lookup.
@@ -44,6 +47,7 @@ impl Fleet {
         None
     }
 
+    /// Like [`absent_datadirs`], for a lookup of `key`, or of all keys, by some hosts.
     pub(super) fn absent_datadirs(
         &self,
         hosts: &[HostId],
@@ -71,17 +75,16 @@ impl Fleet {
     }
 }
 
-fn is_collection(value: &Value) -> bool {
+/// Whether a value is a list or a map, even a secret one.
+pub(crate) fn is_collection(value: &Value) -> bool {
     let plain = value.unmark().0;
     plain.as_seq().is_some() || plain.as_map().is_some()
 }
 
+/// Returns the note if several levels have the key, and the call that `find` gives merges them in another way.
 fn note_for(explanation: &Explanation, find: impl FnOnce() -> Option<Call>) -> Option<Diagnostic> {
-    if !explanation
-        .levels
-        .iter()
-        .any(|level| matches!(level.outcome, Outcome::Shadowed(_) | Outcome::Merged(_)))
-    {
+    let mut outcomes = explanation.levels.iter().map(|level| &level.outcome);
+    if !outcomes.any(|outcome| matches!(outcome, Outcome::Shadowed(_) | Outcome::Merged(_))) {
         return None;
     }
     let call = find()?;

@@ -47,7 +47,7 @@ impl Fleet {
     /// Lists the values in the files that no level names, but that a site's own backend may find.
     fn written_for_backends(&self, key: &str) -> Vec<(Value, Location)> {
         let mut all = Vec::new();
-        for site in self.parts.iter().map(|part| &part.site) {
+        for site in self.sites() {
             let unnamed = site.unnamed_files();
             for (path, text) in &unnamed.texts {
                 if text.contains(key)
@@ -76,14 +76,14 @@ impl Fleet {
     ///
     /// The lookup must use a tree that shares its [`Store`](strata_hiera::Store) with the fleet.
     pub(crate) fn with_tokens_hidden(&self, mut messages: Diagnostics) -> Diagnostics {
-        for part in &self.parts {
-            messages = part.site.secrets().hide_tokens(messages);
+        for site in self.sites() {
+            messages = site.secrets().hide_tokens(messages);
         }
         messages
     }
 
     /// Whether a key's whole value is a secret. Other keys may still have secrets inside their values.
     pub fn is_secret(&self, key: &LookupKey) -> bool {
-        self.parts.iter().any(|part| part.site.secrets().of_key(key.root()))
+        self.sites().any(|site| site.secrets().of_key(key.root()))
     }
 }

@@ -9,7 +9,7 @@ use strata_site::model::hosts::{SET_VARIABLE, short_name};
 
 use super::{Fleet, Part};
 use crate::Site;
-use crate::hierarchy::absent;
+use crate::hierarchy::{absent, root_variable};
 
 impl Fleet {
     /// Warns of files without keys, and of levels that are empty because a variable or the `datadir` is missing.
@@ -62,7 +62,7 @@ impl Site {
 
 /// Whether a variable is a fact by its spelling, or one that Facter or Puppet gives every host.
 fn is_built_in(variable: &str) -> bool {
-    const NAMES: [&str; 12] = [
+    const NAMES: [&str; 14] = [
         "facts",
         "trusted",
         "server_facts",
@@ -75,29 +75,27 @@ fn is_built_in(variable: &str) -> bool {
         "kernel",
         "virtual",
         "is_virtual",
+        "os",
+        "osfamily",
     ];
-    let root = variable.trim_start_matches("::").split('.').next().unwrap_or_default();
-    NAMES.contains(&root)
-        || ["os", "osfamily"].contains(&root)
-        || root.starts_with("operatingsystem")
-        || root.starts_with("lsb")
+    let root = root_variable(variable);
+    NAMES.contains(&root) || root.starts_with("operatingsystem") || root.starts_with("lsb")
 }
 
 impl Part {
-    /// Modules are left out, because their authors are not the user.
+    /// Returns the warnings of one tree. Modules are left out, because their authors are not the user.
     fn warnings(&self) -> Diagnostics {
+        let hosts = &self.site.hosts;
         let mut warnings = Diagnostics::new();
         // Levels share variables and directories, and each gets one warning.
         let mut seen = BTreeSet::new();
         for level in self.levels().filter(|level| !level.layer().is_module()) {
             for used in &level.tokens().variables {
-                if self.site.hosts.all_lack(&used.name) && seen.insert(used.name.clone()) {
+                if hosts.all_lack(&used.name) && seen.insert(used.name.clone()) {
                     let message = format!("no host defines `{}`", used.name);
                     let mut warning = Diagnostic::warning(code(Kind::UndefinedVariable), message);
-                    let mut assignments =
-                        self.site.hosts.iter().filter_map(|host| host.assignment(&used.name));
-                    if let Some(reason) = assignments.find_map(|assignment| assignment.value.err())
-                    {
+                    let mut of_code = hosts.iter().filter_map(|host| host.assignment(&used.name));
+                    if let Some(reason) = of_code.find_map(|assignment| assignment.value.err()) {
                         warning =
                             warning.note(format!("the main manifest may set it, but {reason}"));
                     }

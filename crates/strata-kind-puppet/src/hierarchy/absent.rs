@@ -20,6 +20,7 @@ use crate::{Site, is_own_module};
 
 const PRIVATE: [&str; 5] = ["secret", "secure", "private", "credential", "vault"];
 
+/// A file or a directory that a level names, and that the checkout lacks.
 pub(crate) struct Absent {
     pub path: String,
     /// Where `hiera.yaml` names it.
@@ -52,14 +53,11 @@ impl Site {
 
     /// Counts the places of such data that are searched before a source.
     pub(crate) fn absent_places_above(&self, id: SourceId) -> usize {
-        let source = self.hierarchy.source(id);
-        self.absent_places()
-            .iter()
-            .filter(|place| **place < (source.level, source.slot.position))
-            .count()
+        let rank = self.hierarchy.rank(id);
+        self.absent_places().iter().filter(|place| **place < rank).count()
     }
 
-    /// Each is a level, and a position among its locations.
+    /// Lists the places of absent data, each as a level and a position among its locations.
     fn absent_places(&self) -> &[(LevelId, usize)] {
         self.absent_places.get_or_init(|| {
             let mut places = Vec::new();
@@ -73,6 +71,7 @@ impl Site {
     }
 }
 
+/// Lists the absent data of one level, by the rules at the top of this file.
 pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     if level.layer().is_module() || level.section() != Section::Main || level.is_assumed_missing() {
         return Vec::new();
@@ -150,7 +149,7 @@ fn is_empty(tree: &Tree, directory: &str) -> bool {
     names.iter().flatten().all(|name| name.starts_with('.'))
 }
 
-/// Hiera 3 leaves out the extension, and tries that of each backend.
+/// Whether a path is `common.yaml`, with any extension or, as in Hiera 3, without one.
 fn is_boilerplate(template: &str) -> bool {
     template.rsplit_once('.').map_or(template, |(stem, _)| stem) == "common"
 }

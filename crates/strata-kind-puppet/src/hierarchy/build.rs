@@ -9,10 +9,13 @@ use strata_hiera::index::{Level, Reader, Section};
 use strata_hiera::{Layer, Tree};
 use strata_site::model::{HostId, parallel};
 
-use super::locate::{Located, Locator};
-use super::{Failure, Hierarchy, LevelId, LevelOutline, Reach, Source, SourceId};
+use super::locate::{Located, Locator, Slot};
+use super::{Failure, Hierarchy, LevelId, LevelOutline, Reach, Source, SourceId, variable_names};
 use crate::data_file::{DataFile, FileId};
 use crate::hosts::Hosts;
+
+/// The hosts of each [`Source`], in search order.
+pub(super) type Readers = BTreeMap<(LevelId, Slot, Option<FileId>), Vec<HostId>>;
 
 /// The contents of all `hiera.yaml` files.
 #[derive(Default)]
@@ -39,9 +42,9 @@ impl Hierarchy {
         reach: Reach,
         modules: Option<&BTreeSet<String>>,
     ) -> Self {
-        let Layers { levels, warnings, failures: of_layers } = Layers::read(tree, hosts, modules);
-        let used = levels.iter().flat_map(|level| &level.tokens().variables);
-        let variables: BTreeSet<_> = used.map(|variable| variable.name.as_str()).collect();
+        let Layers { levels, warnings, failures } = Layers::read(tree, hosts, modules);
+        let variables: BTreeSet<_> =
+            levels.iter().flat_map(|level| variable_names(level.tokens())).collect();
         hosts.prefetch(&Vec::from_iter(variables));
         let locator = Locator::new(tree, hosts, &levels, reach);
         let located = match reach {
@@ -53,16 +56,8 @@ impl Hierarchy {
         let mut files = parallel::map_cheap(&distinct.names, |(level, path)| {
             DataFile::read(tree, path, &levels[*level])
         });
-        let sources = sources(&levels, &located, &distinct, &mut files);
-        let mut sources_of = vec![Vec::new(); hosts.all.len()];
-        for (id, source) in sources.iter().enumerate() {
-            for host in &source.hosts {
-                sources_of[*host as usize].push(id as SourceId);
-            }
-        }
-
+        let readers = readers(&levels, &located, &distinct, &mut files);
         let Distinct { by_path, names, identities, .. } = distinct;
-        let of_paths = located.iter().flat_map(|level| level.failures.clone()).collect();
         let mut hierarchy = Self {
             named_by: names.into_iter().map(|(level, _)| level).collect(),
             outlines: levels.iter().map(LevelOutline::of).collect(),
@@ -70,16 +65,37 @@ impl Hierarchy {
             files,
             by_path: Arc::new(by_path),
             identities: identities.into(),
-            sources: sources.into(),
-            sources_of: sources_of.into(),
-            failures: Vec::new(),
-            invalid_layers: of_layers.iter().map(|failure| failure.layer.clone()).collect(),
-            failures_of_layout: [of_layers, of_paths],
+            invalid_layers: failures.iter().map(|failure| failure.layer.clone()).collect(),
+            layer_failures: failures,
+            path_failures: located.iter().flat_map(|level| level.failures.clone()).collect(),
             warnings,
-            unnamed: Arc::default(),
+            ..Self::default()
         };
+        hierarchy.set_sources(readers, hosts.all.len());
         hierarchy.finish(tree);
         hierarchy
+    }
+
+    /// Makes a source of each entry that has hosts, and marks its file as read.
+    pub(super) fn set_sources(&mut self, readers: Readers, host_count: usize) {
+        let mut sources = Vec::new();
+        let mut sources_of = vec![Vec::new(); host_count];
+        for ((level, slot, file), mut hosts) in readers {
+            if hosts.is_empty() {
+                continue;
+            }
+            hosts.sort_unstable();
+            hosts.dedup();
+            for host in &hosts {
+                sources_of[*host as usize].push(sources.len() as SourceId);
+            }
+            if let Some(file) = file {
+                self.files[file].is_read = true;
+            }
+            sources.push(Source { level, slot, file, hosts });
+        }
+        self.sources = sources.into();
+        self.sources_of = sources_of.into();
     }
 
     /// Lists the paths that lead to the file with this identity.
@@ -93,10 +109,9 @@ impl Hierarchy {
         let mut next = self.clone();
         for (id, file) in next.files.iter_mut().enumerate() {
             if paths.iter().any(|path| path == file.text.name()) {
-                let mut new =
-                    DataFile::read(tree, file.text.name(), &self.levels[self.named_by[id]]);
-                new.is_read = file.is_read;
-                *file = new;
+                let new = DataFile::read(tree, file.text.name(), &self.levels[self.named_by[id]]);
+                let old = std::mem::replace(file, new);
+                file.is_read = old.is_read;
             }
         }
         next.finish(tree);
@@ -114,12 +129,13 @@ impl Hierarchy {
                 tree.link_data_file(path, stored);
             }
         }
-        let [of_layers, of_paths] = self.failures_of_layout.clone();
-        let of_sources: Vec<_> =
-            self.sources.iter().filter_map(|source| self.failure_of(source)).collect();
-        self.failures = [of_layers, of_sources, of_paths].concat();
+        let mut failures = self.layer_failures.clone();
+        failures.extend(self.sources.iter().filter_map(|source| self.failure_of(source)));
+        failures.extend_from_slice(&self.path_failures);
+        self.failures = failures;
     }
 
+    /// Returns the error of a source's function or file, if it has one.
     fn failure_of(&self, source: &Source) -> Option<Failure> {
         let level = &self.levels[source.level];
         let of_file =
@@ -136,36 +152,28 @@ impl Hierarchy {
     }
 }
 
-/// Lists the sources in search order, and marks the files that have hosts.
-fn sources(
+/// Turns the located paths into files. Paths that lead to the same file become one source.
+fn readers(
     levels: &[Level],
     located: &[Located],
     distinct: &Distinct<'_>,
     files: &mut [DataFile],
-) -> Vec<Source> {
-    let mut sources = Vec::new();
+) -> Readers {
+    let mut readers = Readers::new();
     for (level, located) in located.iter().enumerate() {
         let backend = levels[level].reader();
-        // Paths that lead to the same file become one source.
-        let mut readers: BTreeMap<_, Vec<HostId>> = BTreeMap::new();
         for ((slot, path), hosts) in &located.readers {
             let mut file = path.as_deref().map(|path| distinct.ids[&(path, backend)]);
-            if let Some(file) = file {
+            // Without a known backend, every value is unknown. So its files are read, but share one source.
+            if backend.is_none()
+                && let Some(file) = file.take()
+            {
                 files[file].is_read = true;
             }
-            // Without a known backend, every value is unknown. So the files need not separate their hosts.
-            if backend.is_none() {
-                file = None;
-            }
-            readers.entry((*slot, file)).or_default().extend(hosts);
-        }
-        for ((slot, file), mut hosts) in readers {
-            hosts.sort_unstable();
-            hosts.dedup();
-            sources.push(Source { level, slot, file, hosts });
+            readers.entry((level, *slot, file)).or_default().extend(hosts);
         }
     }
-    sources
+    readers
 }
 
 impl Layers {

@@ -32,6 +32,7 @@ pub(crate) struct Slot {
     pub is_certain: bool,
 }
 
+/// The files of one level, with their hosts.
 #[derive(Default)]
 pub(super) struct Located {
     /// The existing files that the level can name, for any host.
@@ -90,7 +91,7 @@ impl<'a> Locator<'a> {
                 }
             }
         }
-        // The matches decide which files a sample may read.
+        // Skip the globs if only the hosts' own files count. Samples need them, to know which files they may read.
         if reach == Reach::OwnFiles && !hosts.are_samples {
             patterns.clear();
         }
@@ -100,6 +101,7 @@ impl<'a> Locator<'a> {
     }
 
     pub(super) fn locate(&self, level: &Level) -> Located {
+        // The variables that no host has. For lint they are unknown, because a node classifier may set them.
         let mut unset = Vec::new();
         if self.hosts.assume == Assume::OnlyProven {
             for name in variables_in(level.tokens()) {
@@ -109,10 +111,8 @@ impl<'a> Locator<'a> {
                 }
             }
         }
-        let mut located = match self.locate_each_path(level, &unset) {
-            Some(located) => located,
-            None => self.locate_whole_level(level, &unset),
-        };
+        let by_path = self.locate_each_path(level, &unset);
+        let mut located = by_path.unwrap_or_else(|| self.locate_whole_level(level, &unset));
         if self.hosts.assume == Assume::OnlyProven {
             // Data that the checkout lacks is a source without a file, which any host may read.
             for Absent { position, .. } in absent(self.tree, level) {
@@ -280,7 +280,7 @@ impl Scope for Classified<'_> {
 }
 
 fn variables_in(tokens: &Tokens) -> BTreeSet<&str> {
-    tokens.variables.iter().map(|used| used.name.as_str()).collect()
+    super::variable_names(tokens).collect()
 }
 
 /// Makes a glob in which each variable is a part of one name.

@@ -23,8 +23,8 @@ use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostics;
-use strata_hiera::index::{Level, Section};
-use strata_hiera::{Layer, LookupKey};
+use strata_hiera::index::{Level, Section, Tokens, Use};
+use strata_hiera::{Layer, LookupKey, Tree};
 
 use super::data_file::{DataFile, FileId};
 pub(crate) use absent::{Absent, absent};
@@ -38,8 +38,10 @@ pub(crate) type LevelId = usize;
 /// Sources are numbered in search order.
 pub(crate) type SourceId = u32;
 
+/// The table of levels, files and hosts.
+///
 /// Only `files` and `failures` depend on what the data files contain. Later versions share the rest.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Hierarchy {
     /// The levels of all layers, in search order.
     pub levels: Arc<[Level]>,
@@ -57,8 +59,10 @@ pub(crate) struct Hierarchy {
     /// For each host, its sources in ascending order.
     pub sources_of: Arc<[Vec<SourceId>]>,
     pub failures: Vec<Failure>,
-    /// Those of the `failures` that come from `hiera.yaml`: of whole layers, and of paths.
-    failures_of_layout: [Vec<Failure>; 2],
+    /// The part of `failures` that comes from an invalid `hiera.yaml`.
+    layer_failures: Vec<Failure>,
+    /// The part of `failures` that comes from paths which cannot be resolved.
+    path_failures: Vec<Failure>,
     /// The layers whose `hiera.yaml` is invalid.
     pub invalid_layers: Vec<Layer>,
     /// Warnings about the `hiera.yaml` files.
@@ -121,6 +125,26 @@ impl Hierarchy {
         &self.levels[self.source(id).level]
     }
 
+    /// Returns `None` if the source's data is unknown.
+    pub(crate) fn file_of_source(&self, id: SourceId) -> Option<&DataFile> {
+        Some(&self.files[self.source(id).file?])
+    }
+
+    pub(crate) fn file_at_path(&self, path: &str) -> Option<&DataFile> {
+        Some(&self.files[*self.by_path.get(path)?])
+    }
+
+    /// Lists each use of a variable in the levels, such as `role` in `roles/%{role}.yaml`.
+    pub(crate) fn level_variables(&self) -> impl Iterator<Item = &Use<String>> {
+        self.levels.iter().flat_map(|level| &level.tokens().variables)
+    }
+
+    /// Like [`Self::level_variables`], followed by the uses in the values of all files.
+    pub(crate) fn all_variables(&self) -> impl Iterator<Item = &Use<String>> {
+        let in_files = self.files.iter().flat_map(|file| file.tokens.iter());
+        self.level_variables().chain(in_files.flat_map(|tokens| &tokens.variables))
+    }
+
     /// The files that some host reads, or may read. Only these get findings.
     pub(crate) fn files_in_use(&self) -> impl Iterator<Item = &DataFile> {
         self.files.iter().filter(|file| file.is_read && file.reader.is_some())
@@ -142,10 +166,12 @@ impl Hierarchy {
         level.has_plain_paths() && own.is_some_and(|(path, _)| !path.contains("%{"))
     }
 
-    /// Says which values of which variables make a host read a source, as the file and the paths of its level.
+    /// Returns a fingerprint of the condition under which a host reads a source, for comparing two revisions.
+    ///
+    /// The level's paths and the file's name fix that condition: `roles/%{role}.yaml` and `roles/db.yaml` mean `role=db`.
     pub(crate) fn choice_of(&self, id: SourceId) -> String {
         let source = self.source(id);
-        let file = source.file.map_or("", |file| self.files[file].text.name());
+        let file = self.file_of_source(id).map_or("", |file| file.text.name());
         format!("{} {:x} {file}", source.slot.position, self.outlines[source.level].digest)
     }
 
@@ -165,11 +191,31 @@ impl Failure {
         self.section == Section::Main && self.affects(key)
     }
 
-    /// Whether the key is searched in the layer. A module is only asked for its own keys.
+    /// Whether a lookup of the key may reach the broken layer.
     pub(crate) fn affects(&self, key: &LookupKey) -> bool {
-        match &self.layer {
-            Layer::Module(name) => key.module() == Some(name),
-            _ => true,
-        }
+        is_searched_for(&self.layer, key)
     }
+}
+
+/// Whether lookups of a key search a layer. A module is only asked for its own keys.
+pub(crate) fn is_searched_for(layer: &Layer, key: &LookupKey) -> bool {
+    match layer {
+        Layer::Module(name) => key.module() == Some(name),
+        _ => true,
+    }
+}
+
+/// Lists the levels outside of modules. A layer with an invalid `hiera.yaml` has none.
+pub(crate) fn own_levels(tree: &Tree) -> impl Iterator<Item = Level> {
+    let layers = [Layer::Global, Layer::Environment].into_iter();
+    layers.flat_map(|layer| tree.levels(&layer).unwrap_or_default().0)
+}
+
+pub(crate) fn variable_names(tokens: &Tokens) -> impl Iterator<Item = &str> {
+    tokens.variables.iter().map(|used| used.name.as_str())
+}
+
+/// Returns the variable that a reference starts with: `facts` for `::facts.os.family`.
+pub(crate) fn root_variable(reference: &str) -> &str {
+    reference.trim_start_matches("::").split('.').next().unwrap_or_default()
 }

@@ -4,19 +4,15 @@
 //! gets the role `db`, and `web2` stays as it is. Then `web2` keeps its sources without any work, the levels
 //! are resolved for `web1` alone, and `web1` joins the readers of `roles/db.yaml`.
 
-use std::collections::BTreeMap;
-
 use strata_hiera::Tree;
 use strata_hiera::index::Reader;
 use strata_site::model::HostId;
 
-use super::locate::{Locator, Slot};
-use super::{Hierarchy, LevelId, Reach, Source, SourceId};
+use super::build::Readers;
+use super::locate::Locator;
+use super::{Hierarchy, Reach};
 use crate::data_file::FileId;
 use crate::hosts::Hosts;
-
-/// The hosts of each source, in search order.
-type Readers = BTreeMap<(LevelId, Slot, Option<FileId>), Vec<HostId>>;
 
 impl Hierarchy {
     /// Returns the table for other hosts, or `None` if it must be built again.
@@ -29,8 +25,8 @@ impl Hierarchy {
         old_ids: &[Option<HostId>],
         changed: Option<&Hosts>,
     ) -> Option<Self> {
-        // Failures have hosts of their own, and the files of an unknown level are in no source.
-        let has_failures = self.failures_of_layout.iter().any(|failures| !failures.is_empty());
+        // This updates only the sources. Failures list hosts too, and the files of an unknown backend are in no source.
+        let has_failures = !self.layer_failures.is_empty() || !self.path_failures.is_empty();
         if has_failures || self.files.iter().any(|file| file.reader.is_none()) {
             return None;
         }
@@ -50,10 +46,16 @@ impl Hierarchy {
         if let Some(changed) = changed {
             self.add_readers(tree, changed, &changed_ids, &mut readers)?;
         }
-        Some(self.with_readers(tree, readers, old_ids.len()))
+        let mut next = self.clone();
+        for file in &mut next.files {
+            file.is_read = false;
+        }
+        next.set_sources(readers, old_ids.len());
+        next.finish(tree);
+        Some(next)
     }
 
-    /// Fails if a host needs something that the table lacks.
+    /// Resolves the levels for `hosts`, whose new ids are `ids`. Fails if one needs something that the table lacks.
     fn add_readers(
         &self,
         tree: &Tree,
@@ -86,32 +88,5 @@ impl Hierarchy {
         let used = self.files[id].reader;
         let fits = used == reader || (used, reader) == (Some(Reader::Eyaml), Some(Reader::Yaml));
         fits.then_some(id)
-    }
-
-    fn with_readers(&self, tree: &Tree, readers: Readers, host_count: usize) -> Self {
-        let mut next = self.clone();
-        for file in &mut next.files {
-            file.is_read = false;
-        }
-        let mut sources = Vec::new();
-        let mut sources_of = vec![Vec::new(); host_count];
-        for ((level, slot, file), mut hosts) in readers {
-            if hosts.is_empty() {
-                continue;
-            }
-            hosts.sort_unstable();
-            hosts.dedup();
-            for host in &hosts {
-                sources_of[*host as usize].push(sources.len() as SourceId);
-            }
-            if let Some(file) = file {
-                next.files[file].is_read = true;
-            }
-            sources.push(Source { level, slot, file, hosts });
-        }
-        next.sources = sources.into();
-        next.sources_of = sources_of.into();
-        next.finish(tree);
-        next
     }
 }

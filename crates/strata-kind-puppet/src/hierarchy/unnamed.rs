@@ -1,4 +1,6 @@
-//! The data files that no path of the hierarchy can name.
+//! The data files that no path of the hierarchy can name, such as `data/role/web.yaml` if the level is `roles/…`.
+//!
+//! Often such a file is an error. But a test tool, a custom backend or Puppet code may read it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -60,7 +62,7 @@ impl Unnamed {
     }
 }
 
-/// Searches the directories that hold only data.
+/// Lists the unnamed files in each `datadir`. A `datadir` with a `hiera.yaml` holds more than data, and is skipped.
 fn unnamed_paths(site: &Site, errors: &mut Diagnostics) -> BTreeSet<String> {
     let files = site.tree.files();
     let mut found = BTreeSet::new();

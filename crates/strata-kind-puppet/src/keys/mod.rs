@@ -18,7 +18,7 @@ use strata_value::{Entry, Key};
 
 use super::Site;
 use super::data_file::{DataFile, FileId};
-use super::hierarchy::{Hierarchy, SourceId};
+use super::hierarchy::{Hierarchy, SourceId, variable_names};
 use patterns::Patterns;
 use strata_site::model::{HostId, Location, parallel};
 
@@ -77,7 +77,7 @@ pub(crate) struct Inputs<'s> {
 }
 
 impl Link {
-    /// Returns a chain with this link added in search order.
+    /// Returns a list of links in search order, with this link added.
     pub(crate) fn added_to(self, chain: &[Self]) -> Vec<Self> {
         let (above, below) = chain.split_at(chain.partition_point(|other| *other < self));
         [above, &[self], below].concat()
@@ -88,8 +88,8 @@ impl Keys {
     pub(crate) fn new(hierarchy: &Hierarchy) -> Self {
         let mut keys = Self { options: Arc::new(OptionLinks::new(hierarchy)), ..Self::default() };
         let mut values: HashMap<&str, Vec<Link>> = HashMap::new();
-        for (id, source) in (0..).zip(hierarchy.sources.iter()) {
-            if source.file.is_none_or(|file| hierarchy.files[file].document().is_none()) {
+        for id in 0..hierarchy.sources.len() as SourceId {
+            if hierarchy.file_of_source(id).is_none_or(|file| file.document().is_none()) {
                 keys.opaque.push(id);
             }
             for (name, link) in values_of(hierarchy, id) {
@@ -101,7 +101,7 @@ impl Keys {
         keys.all = parallel::map_cheap(&values, |(name, values)| {
             keys.index(hierarchy, name, values.clone())
         });
-        keys.number();
+        keys.update_positions();
         keys
     }
 
@@ -133,7 +133,7 @@ impl Keys {
         // A key is gone if the edit removed its last value.
         keys.all.retain(|key| key.values.iter().any(|link| link.entry.is_some()));
         keys.all.sort_by(|a, b| a.name.as_str().cmp(b.name.as_str()));
-        keys.number();
+        keys.update_positions();
         keys
     }
 
@@ -152,7 +152,7 @@ impl Keys {
         }
     }
 
-    fn number(&mut self) {
+    fn update_positions(&mut self) {
         self.positions = self.all.iter().map(|key| key.name.root()).zip(0..).collect();
     }
 
@@ -160,8 +160,8 @@ impl Keys {
     fn index(&self, hierarchy: &Hierarchy, name: &str, mut values: Vec<Link>) -> IndexedKey {
         let is_asked = |source| hierarchy.level_of(source).is_asked_for(name);
         for &source in &self.opaque {
-            let file = hierarchy.source(source).file;
-            if is_asked(source) && file.is_none_or(|file| hierarchy.files[file].may_hide(name)) {
+            let file = hierarchy.file_of_source(source);
+            if is_asked(source) && file.is_none_or(|file| file.may_hide(name)) {
                 values.push(Link { source, entry: None });
             }
         }
@@ -236,10 +236,12 @@ impl Site {
     pub(crate) fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
         let mut positions = Vec::new();
         for &source in &self.hierarchy.sources_of[host as usize] {
-            let file = self.hierarchy.source(source).file.filter(|_| !self.is_open(source));
-            let Some(file) = file else { continue };
+            if self.is_open(source) {
+                continue;
+            }
+            let Some(file) = self.hierarchy.file_of_source(source) else { continue };
             let level = self.hierarchy.level_of(source);
-            for (_, name, entry) in self.hierarchy.files[file].entries() {
+            for (_, name, entry) in file.entries() {
                 if level.is_asked_for(name) {
                     positions.push(self.keys.positions[&entry.key]);
                 }
@@ -301,7 +303,7 @@ impl Site {
             let of_values = next.values.iter().filter_map(|link| self.definition(*link));
             let of_options = next.options.iter().filter_map(|link| self.option_tokens(*link));
             for tokens in of_values.map(|value| value.tokens).chain(of_options) {
-                inputs.variables.extend(tokens.variables.iter().map(|used| used.name.as_str()));
+                inputs.variables.extend(variable_names(tokens));
                 for used in &tokens.keys {
                     let root = used.name.root();
                     // References can form a loop.

@@ -1,4 +1,7 @@
-//! Finds the patterns of `lookup_options` that match a key. A [`Sieve`] spares trying each of them.
+//! Finds the patterns of `lookup_options` that match a key.
+//!
+//! `^profile::.*::users$` can only match a key that contains `profile::` and `::users`. A [`Sieve`] looks for such
+//! text of all patterns at once, so that few regular expressions have to run.
 
 use hashbrown::HashMap;
 use regex_syntax::hir::HirKind;

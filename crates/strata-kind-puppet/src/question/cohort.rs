@@ -9,6 +9,7 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
+use strata_hiera::Scope;
 use strata_hiera::index::{AnyHost, Found, Index, OptionsEntry, Resolution, Section, Unknown};
 use strata_merge::Strategy;
 use strata_site::model::HostId;
@@ -37,7 +38,7 @@ pub(crate) struct View<'a> {
     open_files: OpenFiles,
 }
 
-/// Which of the files that a sample only may read count as unknown data. The others are left out.
+/// Which [open](Site::is_open) files count as unknown data in a [`View`]. The other open files are left out.
 #[derive(Clone, Copy)]
 pub(super) enum OpenFiles {
     None,
@@ -69,7 +70,7 @@ impl Site {
         View { site: self, host, assumed: None, open_files }
     }
 
-    /// Whether the hosts of a source are samples that only may read it.
+    /// Whether a source is *open*: its hosts are samples, and their known variables do not tell whether they read it.
     pub(crate) fn is_open(&self, source: SourceId) -> bool {
         self.hosts.are_samples && !self.hierarchy.source(source).slot.is_certain
     }
@@ -112,12 +113,11 @@ impl Cohort<'_> {
         host: Option<HostId>,
     ) -> Resolution {
         let view = self.view(host.unwrap_or(self.hosts[0]), Some(chain));
-        match host {
-            Some(host) => {
-                self.site.tree.resolve(&self.key.name, merge, &self.site.hosts[host], &view)
-            }
-            None => self.site.tree.resolve(&self.key.name, merge, &AnyHost, &view),
-        }
+        let scope: &dyn Scope = match host {
+            Some(host) => &self.site.hosts[host],
+            None => &AnyHost,
+        };
+        self.site.tree.resolve(&self.key.name, merge, scope, &view)
     }
 
     /// Returns the strategy from `lookup_options`, unless it is unknown or invalid.
@@ -182,12 +182,13 @@ impl Index for View<'_> {
     fn options(&self, key: Key, section: Section) -> Result<Option<&OptionsEntry>, Unknown> {
         let mut links = self.links(&self.site.key(key).options);
         links.retain(|link| self.is_in(*link, section));
-        let entry = |&link: &Link| {
-            self.site.options_entry(link).filter(|_| self.reads(link)).ok_or(Unknown)
-        };
-        let files = links
-            .chunk_by(|a, b| a.source == b.source)
-            .map(|file| file.iter().map(entry).collect());
-        OptionsEntry::choose(&files.collect::<Result<Vec<_>, _>>()?)
+        if !links.iter().all(|link| self.reads(*link)) {
+            return Err(Unknown);
+        }
+        let entry = |link: &Link| self.site.options_entry(*link).ok_or(Unknown);
+        let by_file = links.chunk_by(|a, b| a.source == b.source);
+        let files: Result<Vec<_>, _> =
+            by_file.map(|file| file.iter().map(entry).collect()).collect();
+        OptionsEntry::choose(&files?)
     }
 }

@@ -30,7 +30,7 @@ use std::sync::OnceLock;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_files::OldAndNew;
-use strata_hiera::index::{MAX_TOKENS, OptionsEntry, Outcome, Resolution, merge_strategy};
+use strata_hiera::index::{Index, MAX_TOKENS, OptionsEntry, Outcome, Resolution, merge_strategy};
 use strata_hiera::{Host, Kind, LookupKey, Query, Scope as _, UnknownLevel, code};
 use strata_merge::Strategy;
 use strata_puppet::Merge as MergeInCode;
@@ -40,7 +40,7 @@ use strata_site::model::{HostId, State};
 use strata_value::{Key, Value};
 
 use super::Site;
-use super::hierarchy::Failure;
+use super::hierarchy::{Failure, variable_names};
 use super::hosts::Assume;
 use super::keys::{IndexedKey, Inputs, Link};
 pub(crate) use cohort::Cohort;
@@ -85,22 +85,15 @@ impl<'s> Question<'s> {
         let inputs = site.inputs(&own);
         let mut keys = vec![own];
         keys.extend(inputs.references.iter().map(|reference| site.key(*reference)));
-        let mut failures = Vec::new();
-        for failure in &site.hierarchy.failures {
-            if keys.iter().any(|key| failure.affects(&key.name)) {
-                failures.push(failure);
-            }
-        }
-        let may_have_too_many_tokens = OnceLock::new();
-        let merge = merge.cloned();
+        let affects_a_key = |failure: &&Failure| keys.iter().any(|key| failure.affects(&key.name));
         Self {
             site,
             key: key.clone(),
-            merge,
+            merge: merge.cloned(),
+            failures: site.hierarchy.failures.iter().filter(affects_a_key).collect(),
             keys,
             inputs,
-            failures,
-            may_have_too_many_tokens,
+            may_have_too_many_tokens: OnceLock::new(),
             has_placeholders: false,
         }
     }
@@ -147,11 +140,8 @@ impl<'s> Question<'s> {
             return Cow::Borrowed(&self.inputs.variables);
         }
         // The sets stand for the variables in `lookup_options`, and split only the hosts that match.
-        let mut variables = BTreeSet::new();
-        for written in self.keys.iter().flat_map(|key| self.site.definitions(key)) {
-            variables.extend(written.tokens.variables.iter().map(|used| used.name.as_str()));
-        }
-        Cow::Owned(variables)
+        let values = self.keys.iter().flat_map(|key| self.site.definitions(key));
+        Cow::Owned(values.flat_map(|written| variable_names(written.tokens)).collect())
     }
 
     /// Returns the error of a broken layer that the key itself is searched in.
@@ -171,8 +161,8 @@ impl<'s> Question<'s> {
 
     /// Returns the results of two questions about one key, or `None` if they are equal and known.
     ///
-    /// If the key is a secret on one side, it is on both: the value may be the same. `is_secret_elsewhere`
-    /// can add to that.
+    /// If the key is a secret on one side, both results are hidden, because they may have parts in common.
+    /// `is_secret_elsewhere` lets the caller hide them for a reason of its own.
     pub(crate) fn differing_states(
         sides: [(&Self, HostId); 2],
         is_secret_elsewhere: impl Fn() -> bool,
@@ -196,7 +186,8 @@ impl<'s> Question<'s> {
         Some(OldAndNew { old: marked(old, &old_state), new: marked(new, &new_state) })
     }
 
-    /// A lookup fails on a fact that Strata cannot read. Puppet has that fact, so the value is unknown.
+    /// Returns a host's result for a diff. If the lookup fails and needs a fact that Strata cannot read, the result
+    /// is unknown instead, because Puppet does have that fact.
     fn state_to_compare(&self, host: HostId) -> State {
         let state = state_of(self.unmarked_outcome(host), self.sources());
         let is_unreadable = |name: &&str| self.site.hosts[host].cannot_read(name);
@@ -255,8 +246,7 @@ impl<'s> Question<'s> {
 
     /// Returns what a plain lookup gives, in which only Hiera's own secrets are marked. No output may use it.
     pub(crate) fn plain_outcome(&self, host: HostId) -> Outcome {
-        let outcome = self.decided_outcome(host);
-        match outcome {
+        match self.decided_outcome(host) {
             Outcome::Value(value) if self.site.hosts.are_samples => {
                 Outcome::Value(with_tokens_as_text(&value))
             }
@@ -264,7 +254,7 @@ impl<'s> Question<'s> {
         }
     }
 
-    /// This alone chooses between the index and the host's own lookup.
+    /// Answers from the index if that can decide, and otherwise with the host's own lookup.
     fn decided_outcome(&self, host: HostId) -> Outcome {
         let site = self.site;
         let is_complete = site.hosts.assume == Assume::Complete;
@@ -294,7 +284,8 @@ impl<'s> Question<'s> {
         if is_decided || !is_complete {
             found.outcome
         } else if site.hosts.are_samples {
-            // The index cannot merge a map that has an unknown token in a key. The error of a guess means nothing.
+            // The index cannot merge a map that has an unknown token in a key, so try the sample's own lookup.
+            // If that fails, real hosts with all their facts may still succeed.
             match self.look_up(host) {
                 Outcome::Failed(_) => Outcome::Unknown,
                 outcome => outcome,
@@ -308,21 +299,19 @@ impl<'s> Question<'s> {
     }
 
     fn resolve_in_index(&self, host: HostId) -> Resolution {
-        let site = self.site;
-        let strategy = self.merge.as_ref().map(|merge| &merge.strategy);
-        let scope = &site.hosts[host];
+        let Self { site, has_placeholders, .. } = *self;
         let view = site.view(host);
         if site.hosts.assume == Assume::Complete {
-            let expanded = ExpandedIndex {
-                site,
-                host,
-                written: &view,
-                has_placeholders: self.has_placeholders,
-            };
-            site.tree.resolve(&self.key, strategy, scope, &expanded)
+            self.resolve_in(host, &ExpandedIndex { site, host, written: &view, has_placeholders })
         } else {
-            site.tree.resolve(&self.key, strategy, scope, &view)
+            self.resolve_in(host, &view)
         }
+    }
+
+    /// Runs Hiera's lookup for a host, on `index` instead of the files.
+    fn resolve_in(&self, host: HostId, index: &dyn Index) -> Resolution {
+        let strategy = self.merge.as_ref().map(|merge| &merge.strategy);
+        self.site.tree.resolve(&self.key, strategy, &self.site.hosts[host], index)
     }
 
     /// Returns the error that a host's lookup would reach only after a million tokens.
@@ -357,7 +346,8 @@ impl<'s> Question<'s> {
 
     /// Runs the host's own lookup. It is slow, but handles what the index cannot.
     fn look_up(&self, host: HostId) -> Outcome {
-        // The last two may succeed with the plaintext of a secret, or with a type alias.
+        // These errors prove nothing. Puppet can run an unknown level, and may convert or merge a value
+        // with the help of a secret's plaintext or a type alias.
         let undecided = [UnknownLevel::CODE, code(Kind::Convert), "merge-order"];
         let site = self.site;
         let query = Query { merge: self.merge(), ..Query::default() };

@@ -24,7 +24,7 @@ use strata_value::{Key, Value};
 
 use crate::Site;
 use crate::data_file::DataFile;
-use crate::hierarchy::{Failure, Source};
+use crate::hierarchy::{Failure, Source, variable_names};
 use crate::keys::{IndexedKey, Link};
 
 /// The expansions of each entry that has tokens. Only a site that is taken as complete has them.
@@ -96,7 +96,7 @@ impl ComputedOptions {
 impl Expansions {
     fn new(site: &Site, readers: &[HostId], file: &DataFile, entry: &OptionsEntry) -> Self {
         let tokens = site.tree.tokens_in_options(entry);
-        let variables = tokens.variables.iter().map(|used| used.name.as_str()).collect();
+        let variables = variable_names(&tokens).collect();
         let mut expansions = Self::default();
         for hosts in site.hosts.by_variables(readers, &variables) {
             // On a level of eyaml, a lookup also decrypts the entry.
@@ -142,8 +142,8 @@ impl ExpandedIndex<'_> {
 
 impl Index for ExpandedIndex<'_> {
     fn placeholder(&self, key: &str) -> Option<Value> {
-        (self.has_placeholders && self.site.may_lack_keys())
-            .then(|| super::private::placeholder(key))
+        let is_wanted = self.has_placeholders && self.site.may_lack_keys();
+        is_wanted.then(|| super::private::placeholder(key))
     }
 
     fn entries(&self, key: Key, section: Section) -> Vec<Found<'_>> {
@@ -163,11 +163,9 @@ impl Index for ExpandedIndex<'_> {
                 && super::reads(site, self.host, *link)
                 && !site.is_open(link.source)
         });
-        let mut files = Vec::new();
-        for of_file in links.chunk_by(|a, b| a.source == b.source) {
-            files.push(self.matching(name, of_file)?);
-        }
-        OptionsEntry::choose(&files)
+        let by_file = links.chunk_by(|a, b| a.source == b.source);
+        let files: Result<Vec<_>, _> = by_file.map(|links| self.matching(name, links)).collect();
+        OptionsEntry::choose(&files?)
     }
 }
 
@@ -187,7 +185,7 @@ pub(crate) fn failures_of_options(site: &Site) -> Vec<Failure> {
         computed.push(source);
         sets.push(&source.hosts);
         let Some(tokens) = file.option_tokens() else { continue };
-        variables.extend(tokens.variables.iter().map(|used| used.name.as_str()));
+        variables.extend(variable_names(tokens));
         for used in &tokens.keys {
             let inputs = site.inputs(&site.key(used.name.root()));
             variables.extend(inputs.variables);
@@ -195,6 +193,7 @@ pub(crate) fn failures_of_options(site: &Site) -> Vec<Failure> {
         }
     }
 
+    // One check for each such group of hosts, and each layer in which it reads options with tokens.
     let mut checks = Vec::new();
     for cohort in site.hosts.by_sets(sets.into_iter()) {
         let read = computed.iter().filter(|source| source.hosts.binary_search(&cohort[0]).is_ok());

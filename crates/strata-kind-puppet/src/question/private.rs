@@ -1,21 +1,22 @@
 //! What a diff of keys does about data that the checkout lacks.
 //!
 //! Without `private.yaml`, Hiera gives `"@db"` for `"%{lookup('user')}@db"`, but the server does not.
-//! So a diff shows `"«user»@db"`.
+//! So a diff shows `"«user»@db"`, with a *placeholder* for the missing key.
 
 use strata_value::{Entry, Value};
 
 use super::Question;
+use super::sample::DecidingLink;
 use strata_site::model::HostId;
 
 const OPEN: char = '«';
 
-/// The ways in which private data can enter a result.
+/// The ways in which private data can enter a result. If they differ between two revisions, so may the result.
 #[derive(PartialEq, Eq)]
 pub(crate) struct PrivateInputs<'s> {
-    /// Its values that look up other keys, as they are written.
+    /// The written values that look up other keys, which may be private.
     references: Vec<&'s Value>,
-    /// How many private places can override its first value.
+    /// How many missing files and directories are searched before the first value, and so can override it.
     places_above: Option<usize>,
 }
 
@@ -31,7 +32,7 @@ impl<'s> Question<'s> {
 
     pub(crate) fn private_inputs(&self, host: HostId) -> PrivateInputs<'s> {
         let mut inputs = PrivateInputs { references: Vec::new(), places_above: None };
-        for (link, is_options) in self.deciding_links(host) {
+        for DecidingLink { link, is_options } in self.deciding_links(host) {
             if !is_options && let Some(definition) = self.site.definition(link) {
                 if !definition.tokens.keys.is_empty() {
                     inputs.references.push(&definition.entry.value);
@@ -44,17 +45,17 @@ impl<'s> Question<'s> {
         inputs
     }
 
-    /// A value with a placeholder in a key is opaque to code. So nothing tells whether it has a password.
+    /// Whether a map in the value has a key that comes from missing private data. Such a value may hold a secret.
     pub(super) fn has_unseen_entries(&self, value: &Value) -> bool {
-        let mut is_unseen = false;
-        if !self.inputs.references.is_empty() {
-            let has_placeholder =
-                |entry: &Entry| entry.key.as_str().is_some_and(|name| name.contains(OPEN));
-            value.visit(&mut |_, part| {
-                is_unseen |=
-                    part.as_map().is_some_and(|entries| entries.iter().any(has_placeholder));
-            });
+        if self.inputs.references.is_empty() {
+            return false;
         }
+        let has_placeholder =
+            |entry: &Entry| entry.key.as_str().is_some_and(|name| name.contains(OPEN));
+        let mut is_unseen = false;
+        value.visit(&mut |_, part| {
+            is_unseen |= part.as_map().is_some_and(|map| map.iter().any(has_placeholder));
+        });
         is_unseen
     }
 }

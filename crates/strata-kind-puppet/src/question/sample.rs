@@ -23,7 +23,15 @@ use strata_value::Value;
 
 use super::Question;
 use super::cohort::OpenFiles;
+use crate::hierarchy::{LevelId, variable_names};
 use crate::keys::Link;
+
+/// An entry of a data file that can affect a result.
+pub(super) struct DecidingLink {
+    pub link: Link,
+    /// Whether it is an entry of `lookup_options`, rather than a value.
+    pub is_options: bool,
+}
 
 impl<'s> Question<'s> {
     /// Whether the hosts that fit a sample may get other results than it does.
@@ -39,15 +47,9 @@ impl<'s> Question<'s> {
         if !self.is_in_doubt(host) {
             return variables;
         }
-        let hierarchy = &self.site.hierarchy;
-        let links = self.deciding_links(host);
-        let open = links.iter().filter(|(link, _)| self.site.is_open(link.source));
-        for level in
-            open.map(|(link, _)| hierarchy.source(link.source).level).collect::<BTreeSet<_>>()
-        {
+        for level in self.open_levels(host) {
             if !is_decided(&self.resolve_with(host, OpenFiles::OfLevel(level))) {
-                let used = &hierarchy.levels[level].tokens().variables;
-                variables.extend(used.iter().map(|variable| variable.name.as_str()));
+                variables.extend(variable_names(self.site.hierarchy.levels[level].tokens()));
             }
         }
         if self.has_unknown_tokens(host) {
@@ -59,7 +61,7 @@ impl<'s> Question<'s> {
 
     /// Whether a file that a sample only may read can change its result.
     pub(crate) fn depends_on_open_files(&self, host: HostId) -> bool {
-        self.deciding_links(host).iter().any(|(link, _)| self.site.is_open(link.source))
+        self.deciding_links(host).iter().any(|entry| self.site.is_open(entry.link.source))
             && !is_decided(&self.resolve_with(host, OpenFiles::All))
     }
 
@@ -67,7 +69,7 @@ impl<'s> Question<'s> {
     pub(crate) fn inputs_of(&self, host: HostId) -> Value {
         let site = self.site;
         let mut inputs = Vec::from_iter(self.merge().cloned());
-        for (link, is_options) in self.deciding_links(host) {
+        for DecidingLink { link, is_options } in self.deciding_links(host) {
             if site.is_open(link.source) {
                 inputs.push(Value::string(site.hierarchy.choice_of(link.source)));
             }
@@ -81,11 +83,9 @@ impl<'s> Question<'s> {
             }));
         }
         for name in &self.inputs.variables {
-            inputs.extend(
-                site.hosts[host]
-                    .lookup(name)
-                    .map(|value| Value::list(vec![Value::string(*name), value])),
-            );
+            if let Some(value) = site.hosts[host].lookup(name) {
+                inputs.push(Value::list(vec![Value::string(*name), value]));
+            }
         }
         Value::list(inputs)
     }
@@ -93,20 +93,22 @@ impl<'s> Question<'s> {
     /// Lists the variables that a sample lacks, in the paths of its open files and in tokens.
     pub(crate) fn open_variables(&self, host: HostId) -> BTreeSet<&'s str> {
         let mut variables = self.inputs.variables.clone();
-        let hierarchy = &self.site.hierarchy;
-        let mut open_levels = BTreeSet::new();
-        for (link, _) in self.deciding_links(host) {
-            if self.site.is_open(link.source) {
-                open_levels.insert(hierarchy.source(link.source).level);
-            }
-        }
-        for level in open_levels {
-            variables.extend(hierarchy.outlines[level].variables.iter().map(String::as_str));
+        for level in self.open_levels(host) {
+            let of_level = &self.site.hierarchy.outlines[level].variables;
+            variables.extend(of_level.iter().map(String::as_str));
         }
         variables.retain(|name| !self.site.hosts[host].knows(name));
         variables
     }
 
+    /// Lists the levels that have an open file with an entry that can affect the result.
+    fn open_levels(&self, host: HostId) -> BTreeSet<LevelId> {
+        let sources = self.deciding_links(host).into_iter().map(|entry| entry.link.source);
+        let open = sources.filter(|source| self.site.is_open(*source));
+        open.map(|source| self.site.hierarchy.source(source).level).collect()
+    }
+
+    /// Whether the result depends on a token whose variable the sample lacks.
     pub(super) fn has_unknown_tokens(&self, host: HostId) -> bool {
         if self.inputs.variables.iter().all(|name| self.site.hosts[host].knows(name)) {
             return false;
@@ -116,34 +118,33 @@ impl<'s> Question<'s> {
             || matches!(found.outcome, Outcome::Value(value) if value.all_marks().contains(UNKNOWN))
     }
 
-    /// Lists the values and options that the host reads or may, each with whether it is of options.
+    /// Lists the values and the options that the host reads or may read, for the key and the keys in its tokens.
     ///
     /// If nothing asks for a merge, the values below the first certain one do not count.
-    pub(super) fn deciding_links(&self, host: HostId) -> Vec<(Link, bool)> {
+    pub(super) fn deciding_links(&self, host: HostId) -> Vec<DecidingLink> {
         let site = self.site;
         let mut links = Vec::new();
         for (at, key) in self.keys.iter().enumerate() {
             let options = site.links_of(host, &key.options);
             let mut values = site.links_of(host, &key.values);
             let takes_first = match &self.merge {
+                // The question's merge does not apply to the keys in tokens.
                 Some(merge) if at == 0 => matches!(merge.strategy, Strategy::First),
                 _ => options.is_empty(),
             };
             if takes_first
-                && let Some(first) = values.iter().position(|source| site.is_certain(*source))
+                && let Some(first) = values.iter().position(|link| site.is_certain(*link))
             {
                 values.truncate(first + 1);
             }
-            links.extend(values.into_iter().map(|link| (link, false)));
-            links.extend(options.into_iter().map(|link| (link, true)));
+            links.extend(values.into_iter().map(|link| DecidingLink { link, is_options: false }));
+            links.extend(options.into_iter().map(|link| DecidingLink { link, is_options: true }));
         }
         links
     }
 
     fn resolve_with(&self, host: HostId, open_files: OpenFiles) -> Resolution {
-        let site = self.site;
-        let strategy = self.merge.as_ref().map(|merge| &merge.strategy);
-        site.tree.resolve(&self.key, strategy, &site.hosts[host], &site.view_with(host, open_files))
+        self.resolve_in(host, &self.site.view_with(host, open_files))
     }
 }
 
@@ -151,7 +152,7 @@ fn is_decided(found: &Resolution) -> bool {
     found.outcome != Outcome::Unknown && !found.is_partial
 }
 
-/// Any other mark would hide such a string as a secret.
+/// Removes the mark `UNKNOWN` from strings such as `db.%{domain}`. Output would hide any marked value as a secret.
 pub(super) fn with_tokens_as_text(value: &Value) -> Value {
     if !value.all_marks().contains(UNKNOWN) {
         return value.clone();

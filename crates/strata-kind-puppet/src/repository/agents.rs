@@ -1,4 +1,6 @@
-//! Finds the version of Puppet in the facts of a few hosts. Each command asks, so it parses no file.
+//! Finds the version of Puppet in the facts of a few hosts, for the guess of the [dialect](super::dialect).
+//!
+//! Every command needs that guess. So this only searches the text of the files of facts, and does not parse them.
 
 use std::path::Path;
 
@@ -59,7 +61,7 @@ fn in_path(path: &Path) -> Vec<String> {
     spread(files.len()).filter_map(|at| in_file(&files[at].path)).flatten().collect()
 }
 
-/// The command reports a file that cannot be read.
+/// Lists the versions in a file of facts. It ignores errors, which the command reports when it reads the hosts.
 fn in_file(path: &Path) -> Option<Vec<String>> {
     if !path.is_file() {
         return None;
@@ -82,7 +84,7 @@ fn value_after_name(rest: &[u8]) -> Option<String> {
     let rest = String::from_utf8_lossy(&rest[..rest.len().min(MAX_LENGTH)]);
     let is_filler = |character: char| character.is_whitespace() || "\"'\\:,=>".contains(character);
     let rest = rest.trim_start_matches(is_filler);
-    let rest = rest.strip_prefix("value").unwrap_or(rest).trim_start_matches(is_filler);
+    let rest = rest.trim_prefix("value").trim_start_matches(is_filler);
     let version =
         rest.split(|character: char| !character.is_ascii_digit() && character != '.').next()?;
     version.contains('.').then(|| version.to_owned())

@@ -13,16 +13,17 @@ use strata_puppet::dependencies::needs_puppet_8;
 use strata_site::DEFAULT_ENVIRONMENT;
 
 use super::{PuppetSite, layout};
+use crate::data_file::read_lossy;
 use crate::repository::agents::MAX_HOSTS;
 
-/// The size of a module's `metadata.json`. A larger one does not count for the dialect.
+/// The largest `metadata.json` of a module that counts for the dialect.
 const MAX_METADATA_BYTES: u64 = 1 << 20;
 
 /// A dialect that the user has not chosen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct GuessedDialect {
     pub dialect: Dialect,
-    /// It goes on after "because".
+    /// The words after "because", such as `an agent has version 8.1.0`.
     pub cause: String,
 }
 
@@ -65,7 +66,7 @@ impl PuppetSite<'_> {
         })
     }
 
-    /// One environment decides for all, so that `--environment` does not change the rules.
+    /// Opens `production`, or else the first environment. It decides for all, so that `--environment` changes no rules.
     fn usual_tree(&self) -> Option<Tree> {
         let mut options = self.setup.clone();
         if let Some(base) = options.environments() {
@@ -105,7 +106,6 @@ fn module_for_puppet_8(tree: &Tree) -> Option<String> {
     let own = tree.layout().environment_directory(files);
     let directories = [own].into_iter().chain(crate::module_directories(tree).into_values());
     directories.map(|directory| join(&directory, "metadata.json")).find(|path| {
-        let text = files.read(path, MAX_METADATA_BYTES).ok().flatten();
-        text.is_some_and(|bytes| needs_puppet_8(&String::from_utf8_lossy(&bytes)))
+        read_lossy(files, path, MAX_METADATA_BYTES).is_some_and(|text| needs_puppet_8(&text))
     })
 }

@@ -1,4 +1,7 @@
-//! Compares revisions, environments or hosts of a Hiera tree.
+//! Prepares a diff of two revisions, environments or hosts of a Hiera tree, which [`crate::diff`] then computes.
+//!
+//! It gives both sides the same hosts, and opens a [`Fleet`] for each. It also starts the [`Ledger`], which records
+//! what was compared and what was left out.
 
 use std::sync::Arc;
 
@@ -80,7 +83,7 @@ impl PuppetSite<'_> {
 
         let mut diff = fleets.old.review(&fleets.new, ledger, request.wanted_keys());
         if self.options.select.is_given() || self.hosts()?.new.is_some() {
-            // They are probably for the other hosts.
+            // The changed files that the selected hosts do not read are probably for the other hosts.
             diff.unread.clear();
         }
         self.check_sides(fleets.as_ref())?;
@@ -103,6 +106,7 @@ impl PuppetSite<'_> {
             hosts = self.hosts_of_samples(&samples)?;
         }
         let hosts: Arc<[_]> = new_host.iter().chain(&*hosts).cloned().collect();
+        // If neither name is a host, try them as environments. If both fail as such, the error is about hosts.
         if names.iter().all(|name| label_among(&hosts, name).is_none()) {
             let selected = match &new_host {
                 Some(host) => [host.clone()].into(),
@@ -167,13 +171,13 @@ impl PuppetSite<'_> {
             let certnames: Vec<_> =
                 new.ids.iter().map(|id| host_label(names[*id as usize])).collect();
             let sites = OldAndNew { old: &old.site, new: &new.site };
-            for sample in unlisted::of_change(sites, &certnames, changed) {
-                hosts.push(
-                    match new.site.tree.environment().filter(|_| self.setup.has_several_trees()) {
-                        Some(name) => sample.in_environment(name).host(),
-                        None => sample.host(),
-                    },
-                );
+            for mut sample in unlisted::of_change(sites, &certnames, changed) {
+                if self.setup.has_several_trees()
+                    && let Some(name) = new.site.tree.environment()
+                {
+                    sample = sample.in_environment(name);
+                }
+                hosts.push(sample.host());
             }
         }
         hosts

@@ -1,4 +1,4 @@
-//! Writes a tree that a search has found as the table `[site]`.
+//! Drafts the table `[site]` that `strata init` writes, from the tree that the search has found.
 
 use std::path::{Path, PathBuf};
 

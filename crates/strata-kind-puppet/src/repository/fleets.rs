@@ -1,4 +1,6 @@
-//! Opens the trees and the fleets of the working tree.
+//! Opens the trees and the fleets of the working tree, for commands, the explorer and the editor.
+//!
+//! A *quiet* method adds no warnings to the site.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -15,9 +17,7 @@ impl<'s> PuppetSite<'s> {
     /// Opens the tree of one host. It has no key to decrypt with.
     pub fn tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
         let tree = self.quiet_tree(host)?;
-        if let Some(note) = tree.relocation_note().filter(|_| self.setup.datadir.is_none()) {
-            self.warn(note.into());
-        }
+        self.note_relocation([&tree]);
         Ok(tree)
     }
 
@@ -87,7 +87,7 @@ impl<'s> PuppetSite<'s> {
     fn quiet_tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
         self.check_environment_of(host)?;
         let mut options = Cow::Borrowed(self.setup);
-        // Without facts, a variable is undefined that every real host has. That is no reason to fail.
+        // Puppet 8 fails on an undefined variable. Without facts, those are normal, so a guessed Puppet 8 becomes 7.
         if options.dialect.is_none()
             && options.dialect() == Dialect::Puppet8
             && self.lacks_facts()
@@ -122,30 +122,37 @@ impl<'s> PuppetSite<'s> {
         })
     }
 
+    /// Says so if a tree reads its data from the checkout instead of the `datadir` that it names.
+    fn note_relocation<'t>(&self, trees: impl IntoIterator<Item = &'t Tree>) {
+        if let Some(note) = trees.into_iter().find_map(Tree::relocation_note)
+            && self.setup.datadir.is_none()
+        {
+            self.warn(note.into());
+        }
+    }
+
+    /// Derives the fleet from the previous one, if only facts have changed.
     fn updated_fleet(&self, hosts: &Arc<[Facts]>) -> Option<Fleet> {
         let Version { files, store, .. } = self.version;
         let has_environments = self.setup.has_several_trees();
         self.state.fleet_of_old_hosts.as_ref()?.with_hosts(hosts, has_environments, files, store)
     }
 
-    /// Also says if the hosts are samples.
+    /// Like [`Self::checked_fleet`], with a note if the hosts are samples.
     pub(crate) fn noted_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
         let fleet = self.checked_fleet(hosts)?;
         self.note_samples(&fleet)?;
         Ok(fleet)
     }
 
-    pub(crate) fn checked_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
+    /// Opens a fleet, checks the options against it, and adds its warnings to the site.
+    fn checked_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
         let fleet = match self.updated_fleet(hosts) {
             Some(fleet) => fleet,
             None => self.version.fleet(self.setup, hosts)?,
         };
         layout::check_assumed(self.setup, fleet.trees())?;
-        if let Some(note) = fleet.trees().find_map(Tree::relocation_note)
-            && self.setup.datadir.is_none()
-        {
-            self.warn(note.into());
-        }
+        self.note_relocation(fleet.trees());
         self.add_warnings(fleet.warnings());
         Ok(fleet)
     }

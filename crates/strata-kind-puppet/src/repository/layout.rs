@@ -1,4 +1,7 @@
 //! Opens the tree that the options describe. No other code opens one.
+//!
+//! Options such as `--config`, `--environmentpath` and `--confdir` become a [`Layout`]: the `hiera.yaml` of the
+//! global layer, that of the environment, and the module path.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -47,7 +50,8 @@ pub(crate) fn open(
     }
     if let Some(directory) = &options.datadir {
         if !fixed_directory(&text(directory)).is_dir() {
-            return Err(no_directory(directory));
+            let message = format!("cannot find the directory `{}`", directory.slashed());
+            return Err(Diagnostic::error("usage", message).hint("check `--datadir`").into());
         }
         tree = tree.with_datadir(text(directory));
     }
@@ -72,7 +76,9 @@ pub(super) fn home(options: &TreeSetup) -> Result<PathBuf, Diagnostics> {
     Ok(config.as_deref().and_then(Path::parent).map_or_default(Path::to_owned))
 }
 
-/// Returns where `facts` or `tests` is by default: in the [`home`], unless only a global layer lies there, apart from the code.
+/// Returns the default path of `facts`, `tests` or the like, which is in the [`home`].
+///
+/// If the site has only a global layer, and the path does not exist there, it is in the directory of the code instead.
 pub(crate) fn beside_tree(options: &TreeSetup, name: &str) -> Result<PathBuf, Diagnostics> {
     let usual = home(options)?.join(name);
     if usual.exists() || options.has_environments() || environment_config(options, None)?.is_some()
@@ -105,7 +111,7 @@ fn is_global_only(layout: &Layout, files: &Arc<dyn Files>) -> bool {
         && Tree::from_layout(layout.clone(), Arc::clone(files)).levels(&Layer::Environment).is_err()
 }
 
-/// Keeps paths as they were given, so that messages name files as the user does.
+/// Finds the layers and the module path. Paths stay as they were given, so that messages name files as the user does.
 fn layout(
     options: &TreeSetup,
     environment: Option<&str>,
@@ -135,9 +141,8 @@ fn layout(
     let config = environment.or_else(|| {
         let directory = PathBuf::from(layout.environment_directory(files));
         let mut signs = ["environment.conf", "manifests", "modules"].into_iter();
-        signs
-            .any(|sign| files.exists(&text(&directory.join(sign))))
-            .then(|| directory.join("hiera.yaml"))
+        let is_environment = signs.any(|sign| files.exists(&text(&directory.join(sign))));
+        is_environment.then(|| directory.join("hiera.yaml"))
     });
     layout.module_path = match settings.module_path(config.as_deref(), files) {
         Ok(path) => path,
@@ -190,6 +195,7 @@ fn global_config(options: &TreeSetup) -> Option<PathBuf> {
     options.global_config.clone().or_else(of_puppet)
 }
 
+/// Returns the path of the environment's `hiera.yaml`, or `None` if the site has no environment layer.
 fn environment_config(
     options: &TreeSetup,
     name: Option<&str>,
@@ -223,12 +229,6 @@ fn no_config(path: &Path, flag: &str) -> Diagnostics {
 
 fn text(path: &Path) -> String {
     path.slashed().into_owned()
-}
-
-fn no_directory(path: &Path) -> Diagnostics {
-    Diagnostic::error("usage", format!("cannot find the directory `{}`", path.slashed()))
-        .hint("check `--datadir`")
-        .into()
 }
 
 /// Rejects an `--assume-missing` that would have no effect.

@@ -6,9 +6,10 @@
 use std::collections::BTreeSet;
 
 use strata_files::OldAndNew;
-use strata_hiera::{Layer, Tree};
+use strata_hiera::Tree;
 
 use super::TreeSetup;
+use crate::hierarchy::own_levels;
 use crate::module_directories;
 use crate::repository::Version;
 
@@ -19,6 +20,7 @@ pub(crate) fn between(
     options: &TreeSetup,
 ) -> BTreeSet<String> {
     let mut moved = BTreeSet::new();
+    // Open both sides without the overrides, to see what their own files say.
     let mut plain = options.clone();
     let has_datadir = plain.datadir.take().is_some();
     let has_modulepath = plain.modulepath.take().is_some();
@@ -49,7 +51,5 @@ pub(crate) fn between(
 }
 
 fn datadirs(tree: &Tree) -> BTreeSet<String> {
-    let levels =
-        [Layer::Global, Layer::Environment].map(|layer| tree.levels(&layer).unwrap_or_default().0);
-    levels.iter().flatten().map(|level| level.datadir().0.to_owned()).collect()
+    own_levels(tree).map(|level| level.datadir().0.to_owned()).collect()
 }

@@ -1,4 +1,4 @@
-//! What a site lacks for exact answers.
+//! What a site lacks for exact answers: hosts, modules or variables.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use strata_repository::OpenSite;
 use super::PuppetSite;
 
 /// The parts that a site lacks.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Survey {
     /// The number of samples, if the site lacks hosts. A manifest or a document has none, and a module needs no hosts.
     pub samples: Option<usize>,
@@ -23,22 +23,17 @@ impl Survey {
     pub fn of(site: &OpenSite) -> Result<Self, Diagnostics> {
         let Ok(site) = PuppetSite::of(site) else {
             let samples = site.hosts()?.all.is_empty().then_some(0);
-            return Ok(Self {
-                samples,
-                missing_modules: BTreeSet::new(),
-                missing_variables: BTreeSet::new(),
-            });
+            return Ok(Self { samples, ..Self::default() });
         };
         let fleet = site.fleet()?;
-        Ok(Self {
-            samples: (fleet.has_samples() && !fleet.is_of_module() && !site.has_host_list())
-                .then(|| fleet.hosts().len()),
-            missing_modules: fleet.trees().flat_map(crate::missing_modules).collect(),
-            missing_variables: if fleet.is_of_module() {
-                BTreeSet::new()
-            } else {
-                fleet.missing_variables()
-            },
-        })
+        let mut survey = Self::default();
+        if !fleet.is_of_module() {
+            if fleet.has_samples() && !site.has_host_list() {
+                survey.samples = Some(fleet.hosts().len());
+            }
+            survey.missing_variables = fleet.missing_variables();
+        }
+        survey.missing_modules = fleet.trees().flat_map(crate::missing_modules).collect();
+        Ok(survey)
     }
 }

@@ -35,7 +35,7 @@ impl Version {
         OldAndNew { old: version(files.old, parsed.old), new: version(files.new, parsed.new) }
     }
 
-    /// `of_host` is the environment that a host's facts name.
+    /// Opens a tree in this version. `of_host` is the environment that a host's facts name.
     pub(crate) fn tree(
         &self,
         options: &TreeSetup,

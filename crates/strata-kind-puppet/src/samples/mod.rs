@@ -75,8 +75,8 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
     // `nodes/web1.yaml` of `%{hostname}` is for the host of `node 'web1.example.com'`.
     let certnames = all.values().filter_map(|sample| sample.certname.as_deref()?.split_once('.'));
     let first_parts: HashSet<_> = certnames.map(|(first, _)| first.to_owned()).collect();
-    all.retain(|label, it| {
-        !label.is_empty() && (it.certname.is_some() || !first_parts.contains(label))
+    all.retain(|label, sample| {
+        !label.is_empty() && (sample.certname.is_some() || !first_parts.contains(label))
     });
     all.into_values().collect()
 }
@@ -84,11 +84,15 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
 /// Whether a name matches a node definition other than `default`.
 pub(crate) fn has_node_definition(tree: &Tree, name: &str) -> bool {
     let lazy_code = crate::code::LazyCode::of(tree);
-    let code = lazy_code.environment();
-    let node = code.node_of(Some(name)).and_then(|at| code.nodes().nth(at));
-    node.is_some_and(|node| *node != NodeMatch::Default)
+    matching_node(lazy_code.environment(), name).is_some_and(|node| *node != NodeMatch::Default)
 }
 
+/// Returns the node definition that a host of this name runs.
+fn matching_node<'c>(code: &'c Environment, name: &str) -> Option<&'c NodeMatch> {
+    code.nodes().nth(code.node_of(Some(name))?)
+}
+
+/// Makes the sample that has these variables. Its label has the host's name, if any, and then the other variables.
 fn of_variables(variables: &[paths::Assignment], code: &Environment) -> Sample {
     let text_of = |names: &[&str]| {
         let found =
@@ -129,9 +133,10 @@ fn of_variables(variables: &[paths::Assignment], code: &Environment) -> Sample {
     Sample { label: parts.join(","), ..sample }
 }
 
+/// Sets a variable of a sample: as its environment, as a variable that code would set, or else as a fact.
 fn assign(sample: &mut Sample, assignment: &paths::Assignment, code: &Environment) {
     let written = assignment.variable.trim_start_matches("::");
-    let root = written.split('.').next().unwrap_or(written);
+    let root = crate::hierarchy::root_variable(written);
     if is_environment(written) {
         sample.environment = Some(assignment.text.clone());
     } else if root.contains("::")
@@ -144,6 +149,7 @@ fn assign(sample: &mut Sample, assignment: &paths::Assignment, code: &Environmen
     }
 }
 
+/// Whether a variable follows from a host's name, as `fqdn`, `hostname` and `domain` do.
 fn is_of_name(variable: &str) -> bool {
     FULL_NAMES.iter().chain(&SHORT_NAMES).chain(&DOMAINS).any(|name| *name == variable)
 }
@@ -181,17 +187,14 @@ fn of_roles<'a>(
 ) -> Vec<Sample> {
     let with_data: Vec<_> =
         of_files.filter(|assignment| roles::is_variable(&assignment.variable)).collect();
-    let mut all = roles::of_tree(tree, code);
-    all.retain(|role| {
-        role.node.is_none() && !with_data.iter().any(|assignment| role.is_named(&assignment.text))
-    });
-    all.into_iter()
-        .map(|role| Sample {
-            role: Some(role.class.clone()),
-            label: role.class,
-            ..Sample::default()
-        })
-        .collect()
+    let mut samples = Vec::new();
+    for role in roles::of_tree(tree, code) {
+        if role.node.is_none() && !with_data.iter().any(|named| role.is_named(&named.text)) {
+            let label = role.class.clone();
+            samples.push(Sample { label, role: Some(role.class), ..Sample::default() });
+        }
+    }
+    samples
 }
 
 /// Adds one of Onceover's fact sets to the sample of its name. The set may lack the site's own facts.

@@ -1,4 +1,6 @@
-//! Reads the facts with which Onceover compiles the roles, and which of them each role gets.
+//! Reads the settings of Onceover, a tool that tests a control repository by compiling its roles with sample facts.
+//!
+//! Each *fact set* in `spec/factsets` becomes a sample. `spec/onceover.yaml` says which sets each role is tested with.
 
 use std::collections::BTreeMap;
 
@@ -6,8 +8,9 @@ use strata_diagnostics::SourceFile;
 use strata_files::{escape_glob, path};
 use strata_hiera::index::Reader;
 use strata_hiera::{Facts, Tree};
-use strata_value::{Key, Map, Value, json};
+use strata_value::{Entry, Key, Map, Value, json};
 
+use crate::data_file::read_lossy;
 use strata_site::model::sample::known::{steps, value_at, with_value};
 
 const MAX_BYTES: u64 = 4 << 20;
@@ -36,22 +39,21 @@ pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, FactSe
     let pattern = path::join(&escape_glob(directory), "spec/factsets/*.json");
     let mut all = BTreeMap::new();
     for path in tree.files().glob(&pattern).unwrap_or_default() {
-        let Some(text) = read(tree, &path) else { continue };
+        let Some(text) = read_lossy(tree.files(), &path, MAX_BYTES) else { continue };
         let Ok(facts) = Facts::parse(&text) else { continue };
         let name = path.rsplit('/').next().unwrap_or_default().trim_end_matches(".json");
-        let entries = facts
-            .values
-            .iter()
-            .filter(|entry| !matches!(entry.key.as_str(), Some("clientcert" | "trusted")));
+        let is_fact =
+            |entry: &&Entry| !matches!(entry.key.as_str(), Some("clientcert" | "trusted"));
+        // If the facts are below `values`, the trusted ones may be beside them.
         let document = json::parse(&text).unwrap_or(Value::NULL);
         let beside = document.as_map().filter(|entries| value_at(entries, "values").is_some());
         let beside = beside.cloned().unwrap_or_default();
-        let written = value_at(&beside, "trusted").or(value_at(&facts.values, "trusted"));
-        let written = written.and_then(Value::as_map).cloned().unwrap_or_default();
+        let written =
+            map_or_empty(value_at(&beside, "trusted").or(value_at(&facts.values, "trusted")));
         let external =
             value_at(&beside, "trusted_external").or(value_at(&facts.values, "trusted.external"));
         let set = FactSet {
-            facts: Map::new(entries.cloned().collect()),
+            facts: Map::new(facts.values.iter().filter(is_fact).cloned().collect()),
             certname: value_at(&written, "certname").and_then(Value::as_str).map(str::to_owned),
             trusted: trusted_facts(&written, external),
         };
@@ -62,14 +64,13 @@ pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, FactSe
 
 /// `written` is the set's `trusted`. Onceover takes extensions from its top and from its `extensions`.
 fn trusted_facts(written: &Map, external: Option<&Value>) -> Map {
-    let mut extensions =
-        value_at(written, "extensions").and_then(Value::as_map).cloned().unwrap_or_default();
+    let mut extensions = map_or_empty(value_at(written, "extensions"));
     for entry in written {
         if !TRUSTED_MEMBERS.contains(&entry.key.as_str().unwrap_or_default()) {
             extensions = with_value(&extensions, &[entry.key], entry.value.clone());
         }
     }
-    let external = external.and_then(Value::as_map).cloned().unwrap_or_default();
+    let external = map_or_empty(external);
     let mut trusted = Map::default();
     for (name, entries) in [("trusted.extensions", extensions), ("trusted.external", external)] {
         if !entries.is_empty() {
@@ -81,7 +82,8 @@ fn trusted_facts(written: &Map, external: Option<&Value>) -> Map {
 
 /// Lists each of `classes` with each fact set that the `test_matrix` of `onceover.yaml` pairs it with.
 pub(super) fn pairs(tree: &Tree, directory: &str, classes: &[&str]) -> Vec<(String, String)> {
-    let text = read(tree, &path::join(directory, "spec/onceover.yaml")).unwrap_or_default();
+    let path = path::join(directory, "spec/onceover.yaml");
+    let text = read_lossy(tree.files(), &path, MAX_BYTES).unwrap_or_default();
     let Ok(document) = Reader::Yaml.parse(&SourceFile::new("onceover.yaml", text)) else {
         return Vec::new();
     };
@@ -104,10 +106,7 @@ pub(super) fn pairs(tree: &Tree, directory: &str, classes: &[&str]) -> Vec<(Stri
 /// Resolves a name, a `/pattern/` over `classes`, a group, a list, or a map with `include` and `exclude`.
 fn members(settings: &Map, value: &Value, classes: &[&str], depth: usize) -> Vec<String> {
     if let Some(list) = value.as_seq() {
-        return list
-            .iter()
-            .flat_map(|element| members(settings, element, classes, depth))
-            .collect();
+        return list.iter().flat_map(|item| members(settings, item, classes, depth)).collect();
     }
     let resolve = |inner: Option<&Value>| match (inner, depth.checked_sub(1)) {
         (Some(inner), Some(depth)) => members(settings, inner, classes, depth),
@@ -120,13 +119,10 @@ fn members(settings: &Map, value: &Value, classes: &[&str], depth: usize) -> Vec
         return included;
     }
     let name = value.as_str().unwrap_or_default();
-    if let Some(pattern) = name.strip_prefix('/').and_then(|inner| inner.strip_suffix('/')) {
+    if let Some(pattern) = name.strip_circumfix('/', '/') {
         let Ok(pattern) = regex::Regex::new(pattern) else { return Vec::new() };
-        return classes
-            .iter()
-            .filter(|class| pattern.is_match(class))
-            .map(ToString::to_string)
-            .collect();
+        let matching = classes.iter().filter(|class| pattern.is_match(class));
+        return matching.map(ToString::to_string).collect();
     }
     let group = |kind| value_at(settings, kind)?.as_map()?.get(Key::new(name));
     match (name, group("node_groups").or_else(|| group("class_groups"))) {
@@ -137,6 +133,6 @@ fn members(settings: &Map, value: &Value, classes: &[&str], depth: usize) -> Vec
     }
 }
 
-fn read(tree: &Tree, path: &str) -> Option<String> {
-    Some(String::from_utf8_lossy(&tree.files().read(path, MAX_BYTES).ok()??).into_owned())
+fn map_or_empty(value: Option<&Value>) -> Map {
+    value.and_then(Value::as_map).cloned().unwrap_or_default()
 }

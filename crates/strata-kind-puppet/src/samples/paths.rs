@@ -8,12 +8,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use hashbrown::HashSet;
+use strata_hiera::Tree;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
-use strata_hiera::{Layer, Tree};
 use strata_value::Value;
 
 use super::{is_environment, is_of_name, short_name, systems};
-use crate::hierarchy::{is_data, loose};
+use crate::hierarchy::{is_data, loose, own_levels};
 
 /// Bounds the search for a match, which can try each split of a name.
 const MAX_STEPS: usize = 10_000;
@@ -37,7 +37,7 @@ enum Piece {
     Char(char),
     /// A wildcard of a glob.
     Any,
-    /// Its text is empty.
+    /// A variable, whose `text` is still empty.
     Variable(Assignment),
 }
 
@@ -61,20 +61,15 @@ impl Assignment {
 pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
     let mut fixed = HashSet::new();
     let mut templates = Vec::new();
-    for layer in [Layer::Global, Layer::Environment] {
-        let (levels, _) = tree.levels(&layer).unwrap_or_default();
-        for level in levels.iter().filter(|level| level.section() != Section::Plan) {
-            let mut variables = variables_of_paths(tree, level).into_iter();
-            for place in tree.places(level, &AnyHost).unwrap_or_default() {
-                match place {
-                    Place::Path(path) => fixed.extend([path]),
-                    Place::Pattern(parts) => {
-                        templates.extend(
-                            variables.next().and_then(|variable| Template::new(&parts, variable)),
-                        );
-                    }
-                    Place::Elsewhere => {}
+    for level in own_levels(tree).filter(|level| level.section() != Section::Plan) {
+        let mut variables = variables_of_paths(tree, &level).into_iter();
+        for place in tree.places(&level, &AnyHost).unwrap_or_default() {
+            match place {
+                Place::Path(path) => fixed.extend([path]),
+                Place::Pattern(parts) => {
+                    templates.extend(variables.next().and_then(|own| Template::new(&parts, own)));
                 }
+                Place::Elsewhere => {}
             }
         }
     }
@@ -82,8 +77,7 @@ pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
     let mut best = BTreeMap::new();
     for (position, template) in templates.iter().enumerate() {
         for path in tree.files().glob(&template.glob).unwrap_or_default() {
-            let found = template.assignments(&path).filter(|_| !fixed.contains(&path));
-            let Some(found) = found else { continue };
+            let Some(found) = template.assignments(&path) else { continue };
             let is_of_other_environment = |assignment: &Assignment| {
                 is_environment(short_name(&assignment.variable))
                     && tree.environment().is_some_and(|own| own != assignment.text)
@@ -93,9 +87,9 @@ pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
                 path.ends_with(&assignment.text)
                     && (is_data(&assignment.text) || assignment.text.contains('/'))
             };
-            if found
-                .iter()
-                .any(|assignment| is_of_other_environment(assignment) || is_inside(assignment))
+            if fixed.contains(&path)
+                || found.iter().any(is_of_other_environment)
+                || found.iter().any(is_inside)
             {
                 continue;
             }
@@ -103,13 +97,9 @@ pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
                 systems::is_plausible(short_name(&assignment.variable), &assignment.text)
             });
             let is_flat = found.iter().all(|assignment| !assignment.text.contains('/'));
-            let rank = (
-                is_flat,
-                is_plausible,
-                template.fixed_length(),
-                Reverse(found.len()),
-                Reverse(position),
-            );
+            let fixed_length = template.fixed_length();
+            let rank =
+                (is_flat, is_plausible, fixed_length, Reverse(found.len()), Reverse(position));
             if best.get(&path).is_none_or(|(other, _)| rank > *other) {
                 best.insert(path, (rank, found));
             }
@@ -128,7 +118,7 @@ fn variables_of_paths(tree: &Tree, level: &Level) -> Vec<Vec<Assignment>> {
         for used in tree.tokens(&Value::string(whole)).variables {
             let is_element = of_level.iter().all(|earlier| earlier.name != used.name);
             // The list of `mapped_paths` is the last variable of its level.
-            let name = of_level.last().filter(|_| is_element).map_or(&used.name, |list| &list.name);
+            let name = if is_element { &of_level.last().unwrap_or(&used).name } else { &used.name };
             variables.push(Assignment { is_list: is_element, ..Assignment::new(name, "") });
         }
         if !variables.is_empty() {
@@ -194,24 +184,21 @@ fn is_match(pieces: &[Piece], text: &str, found: &mut Vec<Assignment>, steps: &m
     let mut ends = text.char_indices().map(|(at, _)| at).chain([text.len()]);
     let variable = match piece {
         Piece::Char(own) => {
-            return text
-                .strip_prefix(*own)
-                .is_some_and(|rest| is_match(others, rest, found, steps));
+            let Some(rest) = text.strip_prefix(*own) else { return false };
+            return is_match(others, rest, found, steps);
         }
         Piece::Any => return ends.any(|end| is_match(others, &text[end..], found, steps)),
         Piece::Variable(variable) => variable,
     };
-    if let Some(known) =
-        found.iter().find(|earlier| short_name(&earlier.variable) == short_name(&variable.variable))
-    {
-        return text
-            .strip_prefix(&known.text)
-            .is_some_and(|rest| is_match(others, rest, found, steps));
+    let name = short_name(&variable.variable);
+    if let Some(known) = found.iter().find(|earlier| short_name(&earlier.variable) == name) {
+        let Some(rest) = text.strip_prefix(&known.text) else { return false };
+        return is_match(others, rest, found, steps);
     }
     // Two variables in a row, as in `el9`, are taken for a name and a number.
     let needs_digit = matches!(others.first(), Some(Piece::Variable(_)));
     // A host's name has no slash.
-    let may_span = !is_of_name(short_name(&variable.variable));
+    let may_span = !is_of_name(name);
     for end in ends.skip(1).take_while(|end| may_span || !text[..*end].ends_with('/')) {
         if needs_digit && !text[end..].starts_with(|character: char| character.is_ascii_digit()) {
             continue;

@@ -27,6 +27,7 @@ pub(crate) fn is_role(class: &str) -> bool {
 }
 
 pub(super) fn of_tree(tree: &Tree, code: &Environment) -> Vec<Role> {
+    // The node definition that names each class. Go backwards, so that the first one wins.
     let mut nodes = BTreeMap::new();
     for passage in code.main_passages().into_iter().rev() {
         if let Some(node) = passage.owner.strip_prefix("node ") {
@@ -53,9 +54,9 @@ fn places(tree: &Tree) -> Vec<(String, String)> {
     let modules = module_directories(tree);
     let mut places = Vec::new();
     for name in DIRECTORIES {
-        places.extend(
-            modules.get(name).map(|directory| (name.to_owned(), format!("{directory}/manifests"))),
-        );
+        if let Some(directory) = modules.get(name) {
+            places.push((name.to_owned(), format!("{directory}/manifests")));
+        }
     }
     if !places.is_empty() {
         return places;

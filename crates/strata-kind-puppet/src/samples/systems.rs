@@ -1,4 +1,4 @@
-//! The operating systems that the names of files and a `metadata.json` tell of.
+//! Finds the operating systems for samples, in the names of data files and in a `metadata.json`.
 
 use strata_diagnostics::SourceFile;
 use strata_files::path::join;
@@ -8,8 +8,11 @@ use strata_site::model::sample::systems::{FAMILIES, modern_name};
 use strata_value::{Key, Value};
 
 use super::paths::Assignment;
+use crate::data_file::read_lossy;
 
-/// Tells `Ubuntu.yaml` from `Suse.yaml` if a hierarchy has both `%{os.name}.yaml` and `%{os.family}.yaml`.
+/// Whether a fact may have this value.
+///
+/// If a hierarchy has both `%{os.name}.yaml` and `%{os.family}.yaml`, `Ubuntu.yaml` is a name and `Suse.yaml` a family.
 pub(super) fn is_plausible(fact: &str, text: &str) -> bool {
     let is_family = FAMILIES.iter().any(|(family, ..)| *family == text);
     let is_name = FAMILIES.iter().any(|(.., names)| names.contains(&text));
@@ -22,16 +25,16 @@ pub(super) fn is_plausible(fact: &str, text: &str) -> bool {
     }
 }
 
-/// Reads `operatingsystem_support` ("Module metadata" in Puppet's manual).
+/// Lists the facts of each release in `operatingsystem_support` ("Module metadata" in Puppet's manual).
 pub(super) fn supported(tree: &Tree, directory: &str) -> Vec<Vec<Assignment>> {
     let member = |value: &Value, name| value.as_map()?.get(Key::new(name)).cloned();
     let elements = |list: Option<Value>| {
         list.and_then(|value| Some(value.as_seq()?.to_vec())).unwrap_or_default()
     };
-    let Ok(Some(bytes)) = tree.files().read(&join(directory, "metadata.json"), u64::MAX) else {
+    let Some(text) = read_lossy(tree.files(), &join(directory, "metadata.json"), u64::MAX) else {
         return Vec::new();
     };
-    let file = SourceFile::new("metadata.json", &*String::from_utf8_lossy(&bytes));
+    let file = SourceFile::new("metadata.json", text);
     let Ok(metadata) = Reader::Json.parse(&file) else { return Vec::new() };
 
     let mut all = Vec::new();

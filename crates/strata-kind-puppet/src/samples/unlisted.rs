@@ -1,6 +1,6 @@
 //! Makes samples for the changed data files and node definitions that no host of `strata-hosts.yaml` has.
 //!
-//! Whoever adds a host may forget the list. The change must be checked all the same.
+//! A commit may add `nodes/web9.yaml` and forget the list. A diff must still check that file, so `web9` gets a sample.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,13 +18,13 @@ pub(crate) fn of_change(
 ) -> Vec<Sample> {
     let mut by_label = BTreeMap::new();
     for side in DiffSide::BOTH {
-        for sample in
-            of_nodes(sites, side, certnames).into_iter().chain(of_files(sites, side, changed))
-        {
+        let mut samples = of_nodes(sites, side, certnames);
+        samples.extend(of_files(sites, side, changed));
+        for sample in samples {
             by_label.insert(sample.label.clone(), sample);
         }
     }
-    // A listed host that fails before it reads its file needs no twin.
+    // A listed host may fail before it reads its file. It needs no second sample of the same name.
     by_label.retain(|label, _| !label.is_empty() && !certnames.contains(&label.as_str()));
     by_label.into_values().collect()
 }
@@ -46,9 +46,8 @@ fn is_read(site: &Site, identity: &str) -> bool {
     let hierarchy = &site.hierarchy;
     let names = site.paths_of(identity);
     let certain = hierarchy.sources.iter().filter(|source| source.slot.is_certain);
-    certain
-        .filter_map(|source| source.file)
-        .any(|file| names.contains(&hierarchy.files[file].text.name()))
+    let mut files = certain.filter_map(|source| source.file);
+    files.any(|file| names.contains(&hierarchy.files[file].text.name()))
 }
 
 fn of_nodes(sites: OldAndNew<&Site>, side: DiffSide, certnames: &[&str]) -> Vec<Sample> {
@@ -70,10 +69,8 @@ fn of_nodes(sites: OldAndNew<&Site>, side: DiffSide, certnames: &[&str]) -> Vec<
 fn bodies_of(site: &Site) -> BTreeMap<String, String> {
     let mut bodies = BTreeMap::new();
     for (node, span) in site.code.environment().node_bodies() {
-        let text = site
-            .sources()
-            .resolve(span)
-            .and_then(|(file, range)| Some(file.text().get(range)?.to_owned()));
+        let resolved = site.sources().resolve(span);
+        let text = resolved.and_then(|(file, range)| Some(file.text().get(range)?.to_owned()));
         bodies.insert(node.to_string(), text.unwrap_or_default());
     }
     bodies

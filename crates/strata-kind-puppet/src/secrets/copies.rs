@@ -79,7 +79,9 @@ impl Copies {
         }
     }
 
-    /// Only the first line of a private key shows what it is, and a lookup or a loop can take the others alone.
+    /// Adds each line of a private key that is written as a list of lines.
+    ///
+    /// Only the first line shows what it is, and a lookup or a loop can take the others alone.
     fn add_lines_of_keys(&mut self, file: &DataFile) {
         for (_, _, entry) in file.entries() {
             entry.value.visit(&mut |_, part| {
@@ -97,6 +99,7 @@ impl Copies {
 }
 
 impl Search<'_> {
+    /// Whether a root key's whole value is a secret, as far as the search has come.
     fn is_whole(&mut self, file: &DataFile, key: Key) -> bool {
         let secrets = self.secrets;
         let is_declared = || secrets.is_declared(&secrets.site.key(key));
@@ -105,6 +108,7 @@ impl Search<'_> {
             || !file.is_read && is_declared_by(file, key)
     }
 
+    /// For each secret that is a single token, such as `%{alias('shared')}`, adds the key that it looks up.
     fn follow_tokens(&mut self, file: &DataFile) {
         for (at, _, entry) in file.entries() {
             let tokens = &file.tokens[at].keys;
@@ -126,7 +130,9 @@ impl Search<'_> {
         }
     }
 
-    /// Adds the leaves of a member that code wraps. The names in a map cannot be marked, so that hides its whole key.
+    /// Adds the leaves of a member that code makes secret, as `Sensitive($config['password'])` does.
+    ///
+    /// The keys of a map cannot be marked. So if the whole member is secret and has a map, its root key is added.
     fn add_member(&mut self, member: &SecretMember) {
         let SecretMember { key, tie } = member;
         for file in &self.secrets.site.hierarchy.files {
@@ -160,7 +166,7 @@ impl Search<'_> {
         self.copies.leaves.remove(&Origin::NONE);
     }
 
-    /// A substitution leaves no trace in the value, so this looks for the same text.
+    /// Adds the leaves of a HOCON file that contain the text of a secret. A `${…}` leaves no other trace in a value.
     fn follow_substitutions(&mut self, file: &DataFile) {
         let mut leaves = Vec::new();
         let mut secret_texts = Vec::new();
@@ -201,9 +207,7 @@ fn shared_leaves(file: &DataFile) -> Vec<(Origin, Key)> {
 }
 
 fn is_one_token(text: &str) -> bool {
-    text.trim()
-        .strip_prefix("%{")
-        .is_some_and(|rest| rest.find('}').is_some_and(|at| at + 1 == rest.len()))
+    text.trim().strip_circumfix("%{", '}').is_some_and(|inner| !inner.contains('}'))
 }
 
 fn text_of(leaf: &Value) -> Option<String> {

@@ -1,4 +1,6 @@
-//! Decides which lines a message may quote.
+//! Decides whether a finding of lint may quote its lines of source, which may have a secret.
+//!
+//! The excerpt of a data file masks the values and shows the keys. This finds the cases in which that is not enough.
 
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_site::secrets::{content, suggests_secret};
@@ -28,8 +30,7 @@ impl DeclaredSecrets<'_> {
 
     /// Whether a line is safe to show, with the values that its file masks anyway left out.
     fn may_quote(self, file: &SourceFile, number: usize) -> bool {
-        let hierarchy = &self.site.hierarchy;
-        match hierarchy.by_path.get(file.name()).map(|id| &hierarchy.files[*id]) {
+        match self.site.hierarchy.file_at_path(file.name()) {
             Some(data) if data.document().is_some() => {
                 let shown = file.line(number).map_or_default(|line| file.quotable(line));
                 !has_false_key(data, number) && !content::is_secret(&shown)
@@ -50,13 +51,19 @@ fn assigns_secret(line: &str) -> bool {
     })
 }
 
-/// Whether a line inside a multi-line string looks as if it had a key.
+/// Whether a line inside a multi-line string looks as if it had a key, as `hunter2: admin` does.
+///
+/// The mask would leave that part of the string visible.
 fn has_false_key(file: &DataFile, number: usize) -> bool {
-    let line = file.text.line_start(number).zip(file.text.line(number));
-    line.filter(|(_, line)| line.starts_with([' ', '\t'])).is_some_and(|(start, line)| {
-        let entries = &file.outline().entries;
-        let begun = entries.partition_point(|entry| entry.key.start < start + line.len());
-        entries[..begun].last().is_some_and(|entry| entry.key.start < start)
-            && file.text.quotable(line).split_whitespace().any(|word| word.ends_with([':', '=']))
-    })
+    let (Some(start), Some(line)) = (file.text.line_start(number), file.text.line(number)) else {
+        return false;
+    };
+    if !line.starts_with([' ', '\t']) {
+        return false;
+    }
+    let entries = &file.outline().entries;
+    let begun = entries.partition_point(|entry| entry.key.start < start + line.len());
+    let is_inside_value = entries[..begun].last().is_some_and(|entry| entry.key.start < start);
+    is_inside_value
+        && file.text.quotable(line).split_whitespace().any(|word| word.ends_with([':', '=']))
 }

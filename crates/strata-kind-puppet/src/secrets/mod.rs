@@ -23,11 +23,11 @@ mod tokens;
 use std::borrow::Cow;
 use std::sync::OnceLock;
 
-use strata_hiera::Layer;
 use strata_value::{Key, Value};
 
 use super::Site;
 use super::data_file::DataFile;
+use super::hierarchy::is_searched_for;
 use super::keys::{IndexedKey, Keys, Link};
 use copies::Copies;
 use strata_site::model::marks::{hidden_if, replace_leaves};
@@ -69,10 +69,8 @@ impl<'s> DeclaredSecrets<'s> {
         let judge = || {
             let own = self.site.key(key);
             let references = self.site.inputs(&own).references;
-            self.is_whole(&own)
-                || references
-                    .iter()
-                    .any(|reference| self.leaks_into_tokens(&self.site.key(*reference)))
+            let leaks = |reference: &Key| self.leaks_into_tokens(&self.site.key(*reference));
+            self.is_whole(&own) || references.iter().any(leaks)
         };
         match self.site.keys.positions.get(&key) {
             Some(at) => *self.site.verdicts.of_keys[*at].get_or_init(judge),
@@ -80,9 +78,9 @@ impl<'s> DeclaredSecrets<'s> {
         }
     }
 
-    /// Like [`Self::of_key`], or whether code wraps a member of it.
+    /// Like [`Self::of_key`], but also true if code makes a member secret, as `Sensitive($config['password'])` does.
     ///
-    /// Such a member is known by its place in the data files. So this is for text, and for values from elsewhere.
+    /// In a value from a data file, that member is found by its origin. Use this for text and for other values.
     pub(crate) fn of_key_or_member(self, key: Key) -> bool {
         self.of_key(key)
             || key.as_str().is_some_and(|name| self.site.code.has_sensitive_member(name))
@@ -117,7 +115,7 @@ impl<'s> DeclaredSecrets<'s> {
         keys.iter().any(|key| self.has_leaf(key, |leaf| self.is_secret_leaf(leaf)))
     }
 
-    /// Whether another judge of the same files marks the values of some keys as this one does.
+    /// Whether another site with the same files marks the values of some keys as this one does.
     pub(crate) fn agrees_with(self, other: Self, keys: &[Key]) -> bool {
         keys.is_empty()
             || self.copies().leaves == other.copies().leaves
@@ -127,16 +125,14 @@ impl<'s> DeclaredSecrets<'s> {
                 })
     }
 
-    /// Whether `lookup_options` convert a key for any host, or might if their files were not broken.
+    /// Whether `lookup_options` convert a key to `Sensitive` for any host, or might if their files were not broken.
     pub(crate) fn is_converted(self, key: &IndexedKey) -> bool {
-        let is_searched = |layer: &Layer| match layer {
-            Layer::Module(name) => key.name.module() == Some(name),
-            _ => true,
-        };
+        let invalid_layers = &self.site.hierarchy.invalid_layers;
         key.options.iter().any(|link| self.may_convert(*link))
-            || self.site.hierarchy.invalid_layers.iter().any(is_searched)
+            || invalid_layers.iter().any(|layer| is_searched_for(layer, &key.name))
     }
 
+    /// Whether the key is declared secret, or is a copy of such a key. Its tokens do not count.
     fn is_whole(self, key: &IndexedKey) -> bool {
         self.is_declared(key) || self.copies().keys.contains(&key.name.root())
     }
@@ -157,11 +153,10 @@ impl<'s> DeclaredSecrets<'s> {
             return true;
         }
         // Hiera gives a token only a placeholder for a converted value.
+        let is_for_all =
+            |link: &Link| self.site.is_read_by_all(*link) && self.site.is_certain(*link);
         let is_always_converted = key.options.iter().all(|link| self.may_convert(*link))
-            && key
-                .options
-                .iter()
-                .any(|link| self.site.is_read_by_all(*link) && self.site.is_certain(*link));
+            && key.options.iter().any(is_for_all);
         !is_always_converted
             && (self.is_whole(key) || self.has_leaf(key, |leaf| self.is_copy(leaf)))
     }
@@ -179,12 +174,12 @@ impl<'s> DeclaredSecrets<'s> {
         self.site.verdicts.copies.get_or_init(|| Copies::find(self))
     }
 
+    /// Whether an entry of `lookup_options` converts to `Sensitive`. For a broken file, it is enough to have that word.
     fn may_convert(self, link: Link) -> bool {
         if let Some(entry) = self.site.options_entry(link) {
             return entry.is_secret();
         }
-        let hierarchy = &self.site.hierarchy;
-        let text = hierarchy.source(link.source).file.map(|file| hierarchy.files[file].text.text());
+        let text = self.site.hierarchy.file_of_source(link.source).map(|file| file.text.text());
         // A file that cannot be read has no text.
         text.is_some_and(|text| text.is_empty() || text.to_ascii_lowercase().contains("sensitive"))
     }

@@ -1,4 +1,7 @@
-//! Finds the guessed secrets of a Hiera site, and collects its secret texts for publishing.
+//! Collects the secrets of a Hiera site for a diff that will be published, such as a comment on a pull request.
+//!
+//! A [`PublishingFilter`] then hides these texts wherever the diff has them. Besides the declared secrets, there are
+//! *guessed* ones: the values that the *judge*, [`Secrets`], suspects by their names or forms, such as `db_password`.
 
 use hashbrown::HashMap;
 use strata_hiera::index::Outcome;
@@ -12,7 +15,7 @@ use crate::keys::IndexedKey;
 use crate::question::Question;
 use crate::{Fleet, Site};
 
-/// The guessed secrets of the data files, by where they are written. A string with a token for one has no text here.
+/// The guessed secrets of the data files, by their origins. A string that only gets one through a token has `None`.
 pub(crate) type GuessedLeaves = HashMap<Origin, Option<Value>>;
 
 impl Site {
@@ -21,7 +24,7 @@ impl Site {
         self.verdicts.guessed.get_or_init(|| {
             let mut guessed = GuessedLeaves::new();
             for file in &self.hierarchy.files {
-                for (_, name, entry) in file.entries().filter(|it| it.1 != "lookup_options") {
+                for (_, name, entry) in file.entries() {
                     let leaves = judge.leaves_in(name, &entry.value);
                     guessed.extend(leaves.into_iter().map(|leaf| (leaf.origin(), Some(leaf))));
                 }
@@ -55,8 +58,8 @@ impl Site {
 pub(crate) fn add_fleet(filter: &mut PublishingFilter, fleet: &Fleet) {
     add_written(filter, fleet);
     // The tokens of a typical host have other values than those of its sample.
-    let typical = fleet.twin.get().into_iter().flat_map(|twin| &twin.parts);
-    for site in fleet.parts.iter().chain(typical).map(|part| &part.site) {
+    let typical = fleet.twin.get().into_iter().flat_map(|twin| twin.sites());
+    for site in fleet.sites().chain(typical) {
         for (origin, leaf) in filter.guesses.iter().flat_map(|judge| site.guessed_leaves(judge)) {
             match leaf {
                 Some(leaf) => filter.texts.add_guessed(&scalar_text(leaf).unwrap_or_default()),
@@ -71,7 +74,7 @@ pub(crate) fn add_fleet(filter: &mut PublishingFilter, fleet: &Fleet) {
 
 /// Collects the declared secrets as the files have them, with their tokens.
 pub(crate) fn add_written(filter: &mut PublishingFilter, fleet: &Fleet) {
-    for site in fleet.parts.iter().map(|part| &part.site) {
+    for site in fleet.sites() {
         site.code.read();
         for texts in parallel::map_cheap(&site.hierarchy.files, |file| in_file(site, file)) {
             filter.texts.extend(texts);
@@ -83,7 +86,7 @@ fn in_file(site: &Site, file: &DataFile) -> SecretTexts {
     let secrets = site.secrets();
     let mut texts = SecretTexts::default();
     for (_, name, entry) in file.entries() {
-        // The index has the options of the files that are read.
+        // `mark` knows only the `lookup_options` of the files that some host reads.
         let is_secret = !file.is_read && secrets.of_key_in(file, entry.key);
         texts.add_named(None, name, &hidden_if(is_secret, &secrets.mark(entry.key, &entry.value)));
     }
@@ -96,9 +99,8 @@ fn in_lookups(filter: &PublishingFilter, site: &Site, key: &IndexedKey) -> Secre
     let is_secret_token = |leaf: &Value| {
         let is_guessed =
             |judge| matches!(site.guessed_leaves(judge).get(&leaf.origin()), Some(Some(_)));
-        leaf.contains_marks()
-            || leaf.as_str().is_some_and(|text| text.contains("%{"))
-                && guesses.is_some_and(is_guessed)
+        let has_token = leaf.as_str().is_some_and(|text| text.contains("%{"));
+        leaf.contains_marks() || has_token && guesses.is_some_and(is_guessed)
     };
     let mut has_secret_token = false;
     for written in site.definitions(key) {

@@ -45,9 +45,8 @@ impl<'s> DeclaredSecrets<'s> {
     /// Returns the root entry of a data file that a message points into.
     fn entry_of(self, message: &Diagnostic) -> Option<&'s Entry> {
         let address = message.primary.as_ref()?.span.start;
-        let hierarchy = &self.site.hierarchy;
-        let file = hierarchy.by_path.get(self.site.sources().file_at(address)?.name())?;
-        let entries = hierarchy.files[*file].map.iter();
+        let source = self.site.sources().file_at(address)?;
+        let entries = self.site.hierarchy.file_at_path(source.name())?.map.iter();
         let before =
             entries.filter(|entry| entry.key_origin.address().is_some_and(|at| at <= address));
         before.max_by_key(|entry| entry.key_origin)

@@ -73,6 +73,7 @@ impl SearchLimit {
     }
 }
 
+/// Searches a repository breadth first. It skips directories with a site file, and the `hiera.yaml` of each module.
 pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
     let mut all = Vec::new();
     let mut limit = None;
@@ -102,11 +103,12 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
             if name.starts_with('.')
                 || name == "node_modules"
                 || is_in_module && is_for_tests
-                || is_of_role(&path)
+                || is_in_ansible_role(&path)
             {
                 continue;
             }
-            let is_candidate = if names.children.binary_search(name).is_err() {
+            let is_file = names.children.binary_search(name).is_err();
+            let is_candidate = if is_file {
                 is_named_like_config(&path) && !is_own_layer && has_hierarchy(&top.join(&path))
             } else if name == "environments" && !trees_in(&top.join(&path).slashed()).is_empty() {
                 // A `hiera.yaml` beside it is its global layer, and the candidate for both.
@@ -144,7 +146,7 @@ pub(super) fn is_module(directory: &Path) -> bool {
 }
 
 /// Whether it is a directory of files that an Ansible role installs, such as `roles/puppet/templates`.
-fn is_of_role(path: &Path) -> bool {
+fn is_in_ansible_role(path: &Path) -> bool {
     let is_in_role = path.ancestors().nth(2).is_some_and(|above| above.ends_with("roles"));
     is_in_role && (path.ends_with("templates") || path.ends_with("files"))
 }

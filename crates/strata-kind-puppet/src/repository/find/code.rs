@@ -4,8 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::{Found, candidates, parts};
-use strata_repository::real;
-use strata_repository::settings;
+use strata_repository::{real, settings};
 
 /// The names of directories that show a hierarchy which only the server has.
 const OF_DATA: [&str; 3] = ["hieradata", "hiera", "data"];
@@ -14,10 +13,8 @@ const OF_DATA: [&str; 3] = ["hieradata", "hiera", "data"];
 pub(super) fn around(directory: &Path, manifest: Option<&Path>) -> Option<Found> {
     let top = settings::find(directory, ".git").unwrap_or_else(|| directory.to_owned());
     if let Some(manifest) = manifest {
-        let mut above = manifest
-            .ancestors()
-            .skip(1)
-            .filter(|directory| real(directory).starts_with(real(&top)));
+        let mut above =
+            manifest.ancestors().skip(1).filter(|path| real(path).starts_with(real(&top)));
         let has_modules = |directory: &&Path| {
             ["modules", "Puppetfile"].iter().any(|name| directory.join(name).exists())
         };
@@ -52,7 +49,9 @@ fn subdirectories(directory: &Path) -> Vec<PathBuf> {
     names.map(|name| directory.join(name)).filter(|path| path.is_dir()).collect()
 }
 
-/// With data but no hierarchy, each value would silently be missing. The user must then name the server's.
+/// Whether a directory has a main manifest, and is not a module.
+///
+/// One with data does not count: without the server's `hiera.yaml`, each value would silently be missing.
 fn is_site(directory: &Path) -> bool {
     let has_code = directory.join("site.pp").is_file() && !real(directory).ends_with("manifests")
         || has_file(&directory.join("manifests"), &["pp"]);

@@ -13,9 +13,10 @@ use strata_repository::real;
 use super::{Found, candidates};
 use crate::repository::{TreeSetup, layout};
 
-/// A directory of modules shows that within so many entries.
+/// How many entries of a directory are checked for a module.
 const MAX_ENTRIES: usize = 50;
 
+/// Adds the `datadir` and the module path to a found tree, where its own files lead nowhere in the checkout.
 pub(super) fn complete(found: &mut Found, directory: &Path) {
     let mut options = TreeSetup { directory: directory.to_owned(), ..TreeSetup::default() };
     found.add_to(&mut options);
@@ -32,9 +33,10 @@ pub(super) fn complete(found: &mut Found, directory: &Path) {
 
     let usual = &tree.layout().module_path;
     let is_own = |path: &String| !is_absolute(path) || real(path).starts_with(real(&root));
-    if root.join("environment.conf").is_file() && usual.iter().any(is_own) && has_modulepath(&root)
-        || candidates::is_module(&real(&root))
-    {
+    let is_configured = root.join("environment.conf").is_file()
+        && usual.iter().any(is_own)
+        && has_modulepath(&root);
+    if is_configured || candidates::is_module(&real(&root)) {
         return;
     }
     found.more_modules = module_directories(&root);
@@ -53,7 +55,7 @@ fn has_modulepath(root: &Path) -> bool {
     EnvironmentConf::parse(&String::from_utf8_lossy(&text)).get("modulepath").is_some()
 }
 
-/// If no level has its `datadir`, returns the directory of the checkout that the longest end of one names.
+/// If no `datadir` exists, finds the data in the checkout: at the longest end of the most common `datadir` that exists.
 ///
 /// So `/etc/puppet/environments/%{environment}/hieradata` gives `hieradata`. With some data in place, a
 /// missing `datadir` is another repository, such as one of secrets.
@@ -63,27 +65,24 @@ fn datadir(tree: &Tree, root: &Path) -> Option<PathBuf> {
     let (levels, _) = tree.levels(&layer).ok()?;
     let with_files = levels.iter().filter(|level| level.reader().is_some());
     let written: Vec<_> = with_files.map(|level| level.datadir().0).collect();
-    if written
-        .iter()
-        .any(|datadir| layout::fixed_directory(datadir).is_dir() && !has_inner_token(datadir))
-    {
+    let exists =
+        |datadir: &&str| layout::fixed_directory(datadir).is_dir() && !has_dead_token(datadir);
+    if written.iter().any(exists) {
         return None;
     }
-    let main = written
-        .iter()
-        .rev()
-        .max_by_key(|own| written.iter().filter(|datadir| datadir == own).count())?;
+    let uses = |datadir: &&&str| written.iter().filter(|other| other == datadir).count();
+    let main = written.iter().rev().max_by_key(uses)?;
     let names: Vec<_> = main.split('/').filter(|name| !name.is_empty()).collect();
     let ends =
         (0..names.len()).filter(|at| !names[*at].contains("%{") && !names[*at].starts_with('.'));
-    let mut ends = ends.map(|at| names[at..].join("/")).filter(|end| !has_inner_token(end));
+    let mut ends = ends.map(|at| names[at..].join("/")).filter(|end| !has_dead_token(end));
     let is_there = |end: &String| layout::fixed_directory(&root.join(end).slashed()).is_dir();
     let end = ends.find(is_there)?;
     Some(clean(&root.join(end).slashed()).into()).filter(|path: &PathBuf| real(path) != real(main))
 }
 
-/// Whether a variable chooses a directory above the data, as in `environments/%{environment}/data`, and there is none.
-fn has_inner_token(datadir: &str) -> bool {
+/// Whether a `datadir` goes on after a token, as `environments/%{environment}/data` does, and no directory matches it.
+fn has_dead_token(datadir: &str) -> bool {
     let Some((_, after)) = datadir.rsplit_once('}') else { return false };
     let below = after.trim_matches('/');
     let parents = fs::read_dir(layout::fixed_directory(datadir)).into_iter().flatten().flatten();
@@ -94,21 +93,18 @@ fn has_inner_token(datadir: &str) -> bool {
 fn module_directories(root: &Path) -> Vec<String> {
     let mut all = vec![root.to_owned(), root.join("vendor/modules")];
     all.extend(subdirectories(root, usize::MAX));
+    let is_module = |module: &PathBuf| {
+        module.join("manifests").is_dir()
+            && !super::is_environment(module)
+            && !candidates::has_test_word(Path::new(module.file_name().unwrap_or_default()))
+    };
     all.retain(|directory| {
         !candidates::has_test_word(directory.strip_prefix(root).unwrap_or(directory))
-            && subdirectories(directory, MAX_ENTRIES).iter().any(|module| {
-                module.join("manifests").is_dir()
-                    && !super::is_environment(module)
-                    && !candidates::has_test_word(Path::new(module.file_name().unwrap_or_default()))
-            })
+            && subdirectories(directory, MAX_ENTRIES).iter().any(is_module)
     });
     let puppetfile = fs::read_to_string(root.join(PUPPETFILE)).unwrap_or_default();
-    all.extend(
-        Dependencies::of_puppetfile(&puppetfile)
-            .modules
-            .iter()
-            .map(|module| root.join(&module.directory)),
-    );
+    let listed = Dependencies::of_puppetfile(&puppetfile).modules;
+    all.extend(listed.iter().map(|module| root.join(&module.directory)));
     let mut names: Vec<_> = all.iter().map(|directory| clean(&directory.slashed())).collect();
     names.sort();
     names.dedup();
@@ -132,8 +128,6 @@ pub(super) fn vanished_module_directories(root: &Path, files: &dyn Files) -> BTr
 fn subdirectories(directory: &Path, most: usize) -> Vec<PathBuf> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten().take(most);
     let visible = entries.filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
-    visible
-        .filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()))
-        .map(|entry| entry.path())
-        .collect()
+    let directories = visible.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
+    directories.map(|entry| entry.path()).collect()
 }

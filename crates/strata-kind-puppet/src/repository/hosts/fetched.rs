@@ -41,10 +41,11 @@ impl PuppetSite<'_> {
 
     /// Returns the file of the fetched hosts, if they are the ones in use.
     pub(crate) fn fetched_hosts_path(&self) -> Option<PathBuf> {
-        let cache = self.setup.cache().filter(|_| self.options.facts.is_none())?;
-        let home = self.home().ok()?;
-        Some(cache.hosts_path(&home))
-            .filter(|path| path.exists() && !self.facts_path().is_ok_and(|facts| facts.is_dir()))
+        if self.options.facts.is_some() {
+            return None;
+        }
+        let path = self.setup.cache()?.hosts_path(&self.home().ok()?);
+        (path.exists() && !self.facts_path().is_ok_and(|facts| facts.is_dir())).then_some(path)
     }
 
     /// Returns when the hosts in use were fetched.
@@ -73,6 +74,7 @@ impl PuppetSite<'_> {
         cached.position(name).map(|at| host(&cached, at)).transpose()
     }
 
+    /// Opens the fetched hosts if they are in use, records their age, and adds a note if they are old.
     fn cached_hosts(&self, notes: &mut Diagnostics) -> Result<Option<CachedHosts>, Diagnostics> {
         let (Some(cache), Some(_)) = (self.setup.cache(), self.fetched_hosts_path()) else {
             return Ok(None);

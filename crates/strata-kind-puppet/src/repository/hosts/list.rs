@@ -12,12 +12,13 @@ use std::sync::Arc;
 
 use strata_codec::Limits;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceFile, Span, one_line};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceFile, one_line};
 use strata_files::path::PathExt as _;
 use strata_repository::hosts::new_host::merged;
 use strata_repository::hosts::{belongs, natural_order};
 use strata_repository::input::MAX_BYTES;
 use strata_site::Sample;
+use strata_site::model::source::span;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::repository::{PuppetSite, Version, layout};
@@ -126,7 +127,7 @@ fn parse(file: &SourceFile) -> Result<Vec<ListedHost>, Diagnostics> {
 
 fn host(entry: &Entry) -> Result<ListedHost, Diagnostics> {
     let name = entry.key.to_string();
-    // Nobody calls a host so, and the names below such a key would pass for its facts.
+    // With `hosts:` at the top, the real hosts would silently become the facts of a host named `hosts`.
     if matches!(name.as_str(), "hosts" | "nodes") {
         let message = format!("the hosts must be at the top level, not below `{name}`");
         let hint = format!("remove this key, and {EXAMPLE}");
@@ -156,9 +157,8 @@ fn nested(prefix: &str, facts: &Map) -> Result<Map, Diagnostics> {
         let name = format!("{prefix}{key}");
         if name.split('.').count() > Limits::DEPTH as usize {
             let message = format!("a fact is nested more than {} levels deep", Limits::DEPTH);
-            return Err(error_at(message, entry.key_origin)
-                .hint("use fewer dots in its name")
-                .into());
+            let hint = "use fewer dots in its name";
+            return Err(error_at(message, entry.key_origin).hint(hint).into());
         }
         if key.split('.').any(str::is_empty) {
             let message = format!("`{}` is not a valid name of a fact", one_line(&name));
@@ -188,5 +188,5 @@ fn is_always_string(fact: &str) -> bool {
 }
 
 fn error_at(message: String, origin: Origin) -> Diagnostic {
-    Diagnostic::error(CODE, message).at(origin.address().map_or(Span::NONE, Span::at), "")
+    Diagnostic::error(CODE, message).at(span(origin), "")
 }

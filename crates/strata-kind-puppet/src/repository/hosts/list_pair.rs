@@ -3,8 +3,8 @@
 //! A comparison needs the same hosts in the same order on both sides. So each side gets the hosts of both lists,
 //! with its own facts for them, and the ledger learns which side really has a host.
 //!
-//! A first list only describes the hosts that were there. So a revision without a list takes that of the new
-//! side, or that of the working tree if neither has one.
+//! The commit that adds the list adds no hosts. So an old revision without a list takes that of the new one.
+//! If neither has a list, both take that of the working tree.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -38,10 +38,8 @@ impl PuppetSite<'_> {
         for side in DiffSide::BOTH {
             for host in &lists[side] {
                 // A host must have the same tree on both sides. So one that moves is retired in one, and new in another.
-                let mut tree = None;
-                if self.setup.has_several_trees() {
-                    tree = Some(host.environment().unwrap_or(DEFAULT_ENVIRONMENT));
-                }
+                let environment = host.environment().unwrap_or(DEFAULT_ENVIRONMENT);
+                let tree = self.setup.has_several_trees().then_some(environment);
                 let entries = by_name.entry((natural_order(&host.name), tree)).or_default();
                 entries[side] = Some(host.clone());
             }

@@ -28,7 +28,9 @@ impl PuppetSite<'_> {
         }
     }
 
-    /// `unlisted` stands for a name that has neither facts nor a sample.
+    /// Finds the host that `--node` names among the fetched hosts, and then among the samples.
+    ///
+    /// For any other name, the host is `unlisted` if that is given, and otherwise has nothing but its name.
     pub(super) fn host_by_name(&self, unlisted: Option<Sample>) -> Result<OneHost, Diagnostics> {
         let mut warnings = Diagnostics::new();
         let Some(name) = self.options.select.name() else {
@@ -76,10 +78,10 @@ impl PuppetSite<'_> {
         Ok((self.classified(hosts, &mut warnings)?.swap_remove(0), warnings))
     }
 
-    /// Keeps the variables that the main manifest computes only for a sample.
+    /// Turns a sample into a plain host, whose unknown facts are undefined. It keeps the variables that choose files.
     ///
-    /// A sample from `nodes/%{::short_name}.yaml` has that variable, but not the certname that it comes from. Code
-    /// that takes the role from `$short_name` still works for it, but fails for a host without a certname.
+    /// A sample from `nodes/%{::short_name}.yaml` has that variable, but no certname. The main manifest can compute
+    /// its role from `$short_name`, but may fail for a plain host without a certname. So that host is given the role.
     pub(super) fn without_unknowns(&self, sample: Facts) -> Facts {
         if !sample.is_sample() {
             return sample.without_unknowns();

@@ -1,4 +1,6 @@
-//! Makes sample hosts for a site without facts.
+//! Gives a site without facts its hosts: [samples](crate::samples), with `--fact` and `--scope` applied.
+//!
+//! They come from `strata-hosts.yaml` if that exists, and otherwise from the names in the repository.
 
 use std::sync::Arc;
 
@@ -27,9 +29,8 @@ pub(crate) fn samples_of(
     let mut all = Vec::new();
     if options.has_several_trees() {
         for name in layout::environments(options)? {
-            all.extend(
-                in_environment(Some(&name))?.into_iter().map(|sample| sample.in_environment(&name)),
-            );
+            let samples = in_environment(Some(&name))?;
+            all.extend(samples.into_iter().map(|sample| sample.in_environment(&name)));
         }
     } else {
         all = in_environment(None)?;
@@ -53,6 +54,7 @@ impl PuppetSite<'_> {
         samples: &[Sample],
         warnings: &mut Diagnostics,
     ) -> Result<Arc<[Facts]>, Diagnostics> {
+        // If the options describe a new host, `--fact` is only for that host.
         let name = self.options.select.name();
         let is_for_new = self.options.like.is_some()
             || name.is_some_and(|name| sample_named(samples, name).is_none());
@@ -63,27 +65,26 @@ impl PuppetSite<'_> {
 
     /// Returns the hosts of some samples, with what the command line adds.
     pub(crate) fn hosts_of_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
-        if self.has_host_list() {
-            let mut warnings = Diagnostics::new();
-            let hosts = self.hosts_of_list(samples, &mut warnings)?;
-            self.warn(warnings);
-            return Ok(hosts);
-        }
-        let is_for_new = self.options.like.is_some()
-            || self.options.select.name().is_some_and(|name| {
-                samples.iter().all(|sample| sample.label() != host_label(name))
-            });
+        let mut warnings = Diagnostics::new();
+        let hosts = if self.has_host_list() {
+            self.hosts_of_list(samples, &mut warnings)?
+        } else {
+            self.with_scope(self.samples_with_overrides(samples), &mut warnings)?.into()
+        };
+        self.warn(warnings);
+        Ok(hosts)
+    }
+
+    /// Applies `--fact` to the samples from the names in the repository.
+    fn samples_with_overrides(&self, samples: &[Sample]) -> Vec<Facts> {
+        let name = self.options.select.name();
+        let has_sample = |name| samples.iter().any(|sample| sample.label() == host_label(name));
+        let is_for_new = self.options.like.is_some() || name.is_some_and(|name| !has_sample(name));
         let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
         // With `--fact role=db`, `role=web` would have a wrong name.
-        let fits = |sample: &&Sample| {
-            self.options.select.name().is_some() || !sample.contradicts(overrides)
-        };
+        let fits = |sample: &&Sample| name.is_some() || !sample.contradicts(overrides);
         let typed = if is_for_new { Map::default() } else { self.typed_overrides() };
-        let hosts = samples.iter().filter(fits).map(|sample| host_with(&typed, sample)).collect();
-        let mut warnings = Diagnostics::new();
-        let hosts = self.with_scope(hosts, &mut warnings)?;
-        self.warn(warnings);
-        Ok(hosts.into())
+        samples.iter().filter(fits).map(|sample| host_with(&typed, sample)).collect()
     }
 
     /// Returns a note that the hosts are samples. `message` says so for a site without a list of hosts.

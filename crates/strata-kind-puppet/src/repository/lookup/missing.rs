@@ -1,4 +1,6 @@
 //! One short warning about all that a lookup without facts lacks.
+//!
+//! It replaces the separate warnings of undefined variables, missing data directories and missing modules.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -12,7 +14,7 @@ const UNDEFINED: Code = code(Kind::UndefinedVariable);
 const DATADIR: Code = "hiera-datadir";
 
 pub(super) struct Summary {
-    /// The number of warnings from which it replaces them.
+    /// The summary is given if at least this many things are missing.
     threshold: usize,
     is_given: Cell<bool>,
 }
@@ -27,7 +29,7 @@ impl Summary {
         self.is_given.get()
     }
 
-    /// Takes the warnings of a host. `judge` is given if secrets must stay hidden.
+    /// Takes the warnings of a host, and sums them up once. With a `judge`, it names only the variables of levels.
     pub(super) fn warnings(
         &self,
         host: &Host<'_>,
@@ -43,9 +45,8 @@ impl Summary {
         self.is_given.set(true);
         let mut warnings = Diagnostics::new();
         warnings.extend(summary(&undefined, &directories, modules, judge));
-        warnings.extend(
-            all.into_iter().filter(|warning| ![UNDEFINED, DATADIR].contains(&warning.code)),
-        );
+        let is_summed_up = |code| code == UNDEFINED || code == DATADIR;
+        warnings.extend(all.into_iter().filter(|warning| !is_summed_up(warning.code)));
         warnings
     }
 }
@@ -70,10 +71,8 @@ fn summary(
     if !undefined.is_empty() {
         let names =
             if variables.is_empty() { "a variable".to_owned() } else { first_of(&variables) };
-        parts.push((
-            UNDEFINED,
-            format!("without facts, {names} {} undefined", verb(variables.len().max(1))),
-        ));
+        let verb = verb(variables.len().max(1));
+        parts.push((UNDEFINED, format!("without facts, {names} {verb} undefined")));
         hints.push(
             "add `--fact`, choose a host with facts by `--node`, or see all values with `--hosts`",
         );

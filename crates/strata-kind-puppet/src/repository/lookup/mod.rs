@@ -1,4 +1,7 @@
-//! Answers for one host of a Hiera tree. A plain lookup reads only the files that Puppet would.
+//! `strata lookup` for one host of a Hiera tree.
+//!
+//! A plain lookup reads only the files that Puppet would. An explanation must hide secrets, so it also builds a
+//! [`Fleet`] of this one host. That fleet is the *judge*: it knows which keys the code and the data declare secret.
 
 mod missing;
 mod options;
@@ -57,13 +60,8 @@ pub(super) fn look_up(
     let tree = &tree.with_interpreter(interpreter);
     let summary = (request.sums_up_warnings && site.lacks_facts())
         .then(|| Summary::new(site.setup.is_found_in_checkout()));
-    let host = HieraHost {
-        request,
-        tree,
-        host: tree.host(facts.clone()),
-        judge: judge.as_deref(),
-        summary,
-    };
+    let host = tree.host(facts.clone());
+    let host = HieraHost { request, tree, host, judge: judge.as_deref(), summary };
 
     if let Err(errors) = host.ask(&mut answers) {
         answers.errors = host.safe_to_show(errors);
@@ -86,6 +84,7 @@ pub(super) fn look_up(
 }
 
 impl HieraHost<'_> {
+    /// Fills in what the request wants: all keys, some keys, or the `lookup_options`.
     fn ask(&self, answers: &mut HostAnswers) -> Result<(), Diagnostics> {
         let Self { request, host, .. } = self;
         let query = &request.query(answers.merge.as_ref());

@@ -21,13 +21,14 @@ use strata_sources::Revision;
 use strata_value::{Key, json};
 
 use super::{PuppetSite, TreeSetup, layout};
+use crate::data_file::read_lossy;
 pub(crate) use mounted::Mounts;
 
 /// The fetched modules of a site. The default has none.
 #[derive(Clone, Default)]
 pub(crate) struct Modules {
     cache: Option<Cache>,
-    /// The directory of each environment.
+    /// The *home* of each environment: the directory that has its Puppetfile.
     homes: Vec<PathBuf>,
 }
 
@@ -60,6 +61,8 @@ impl Modules {
     }
 
     /// Like [`Self::beside`], for the sides of a diff. It adds the files in which their modules differ to `changes`.
+    ///
+    /// A module whose entry in the Puppetfile has changed is compared only if both sides have their version of it.
     pub(crate) fn beside_both(
         &self,
         revisions: &OldAndNew<Arc<Revision>>,
@@ -77,14 +80,14 @@ impl Modules {
                 });
                 let listed = lists.iter().filter_map(|list| list.module(name));
                 let places: BTreeSet<_> = listed.map(|module| place(home, module)).collect();
-                // The user may be moving it into the repository, or r10k may have left it there.
+                // A module has left the Puppetfile, and its directory is untracked. The user may be moving it
+                // into the repository, or r10k may have left it there.
+                let is_untracked =
+                    |place: &String| changes.unignored.contains(&revisions.new.identity(place));
                 let is_in_doubt = lists.new.module(name).is_none()
                     && changes.has_working_tree
-                    && places
-                        .iter()
-                        .any(|place| changes.unignored.contains(&revisions.new.identity(place)));
-                let (OldAndNew { old: Some(old), new: Some(new) }, false) = (supplies, is_in_doubt)
-                else {
+                    && places.iter().any(is_untracked);
+                if is_in_doubt || supplies.iter().any(Option::is_none) {
                     // With the module on one side only, all that it declares would seem to come or go.
                     for side in DiffSide::BOTH {
                         for place in &places {
@@ -93,15 +96,15 @@ impl Modules {
                     }
                     unresolved.insert(name.to_owned());
                     continue;
-                };
-                for (side, supply) in [(DiffSide::Old, old), (DiffSide::New, new)] {
+                }
+                for side in DiffSide::BOTH {
                     let own = lists[side].module(name).map(|module| place(home, module));
                     for place in places.iter().filter(|place| !is_tracked(&revisions[side], place))
                     {
-                        match &supply {
-                            _ if own.as_ref() != Some(place) => sides[side].hide(place),
-                            Supply::Fetched(directory) => sides[side].mount(place, directory),
-                            Supply::Installed | Supply::Absent => {}
+                        if own.as_ref() != Some(place) {
+                            sides[side].hide(place);
+                        } else if let Some(Supply::Fetched(directory)) = &supplies[side] {
+                            sides[side].mount(place, directory);
                         }
                     }
                 }
@@ -126,10 +129,10 @@ impl Modules {
         for home in if self.cache.is_some() { self.homes.clone() } else { homes(options) } {
             let text = text_of(files, &home.join(PUPPETFILE).slashed()).unwrap_or_default();
             for module in Dependencies::of_puppetfile(&text).modules {
-                let place = place(&home, &module);
                 if let Some((installed, wanted)) = self.versions(files, &module, &home)
                     && installed != wanted
                 {
+                    let place = place(&home, &module);
                     outdated
                         .push(format!("`{place}` is {}, not {wanted}", installed.escape_debug()));
                 }
@@ -141,9 +144,8 @@ impl Modules {
         if !others.is_empty() {
             warning = warning.note(format!("so do {} more", others.len()));
         }
-        warning
-            .hint("install it again, or remove it to use what `strata fetch modules` brings")
-            .into()
+        let hint = "install it again, or remove it to use what `strata fetch modules` brings";
+        warning.hint(hint).into()
     }
 
     /// Returns the installed release or commit of a module and the wanted one, if both are known.
@@ -168,6 +170,7 @@ impl Modules {
         Some((installed, pinned.or_else(fetched)?))
     }
 
+    /// Mounts each module that is fetched and not installed.
     pub(crate) fn mounts(&self, files: &dyn Files) -> Mounts {
         let mut mounted = Mounts::default();
         for home in &self.homes {
@@ -220,12 +223,9 @@ pub(crate) fn on_control_branch(tree: &Tree) -> Vec<String> {
     let home = PathBuf::from(tree.layout().environment_directory(tree.files()));
     let file = clean(&home.join(PUPPETFILE).slashed());
     let mut lines = Vec::new();
-    for module in dependencies(tree.files(), &home).modules {
-        if matches!(module.source, Source::Git { reference: Reference::ControlBranch, .. }) {
-            lines.push(format!(
-                "{file}:{} ({}, on each side's own branch)",
-                module.line, module.name
-            ));
+    for Module { source, line, name, .. } in dependencies(tree.files(), &home).modules {
+        if matches!(source, Source::Git { reference: Reference::ControlBranch, .. }) {
+            lines.push(format!("{file}:{line} ({name}, on each side's own branch)"));
         }
     }
     lines
@@ -262,9 +262,10 @@ fn dependencies(files: &dyn Files, home: &Path) -> Dependencies {
 }
 
 fn text_of(files: &dyn Files, path: &str) -> Option<String> {
-    Some(String::from_utf8_lossy(&files.read(path, u64::MAX).ok()??).into_owned())
+    read_lossy(files, path, u64::MAX)
 }
 
+/// Returns the directory in which r10k installs a module.
 fn place(home: &Path, module: &Module) -> String {
     clean(&home.join(&module.directory).join(&module.name).slashed())
 }
@@ -316,24 +317,18 @@ fn add_differences(
     changes: &mut Changes,
 ) -> bool {
     const MAX_DEPTH: usize = 32;
-    let OldAndNew { old: Ok(old), new: Ok(new) } =
-        sides.as_ref().map(|files| files.list(path, Entries::All))
-    else {
-        return false;
+    // On each side, the path is a directory with names, a file with bytes, or missing.
+    let read = |files: &Arc<dyn Files>| match files.list(path, Entries::All).ok()? {
+        Some(names) => Some((names, None)),
+        None => Some((Vec::new(), files.read(path, u64::MAX).ok()?)),
     };
-    let mut contents = Vec::new();
-    for (side, listing) in sides.iter().zip([&old, &new]) {
-        let Ok(bytes) = (if listing.is_none() { side.read(path, u64::MAX) } else { Ok(None) })
-        else {
-            return false;
-        };
-        contents.push(bytes);
-    }
-    if contents[0].as_deref() != contents[1].as_deref() {
-        let owner = if contents[1].is_some() { &sides.new } else { &sides.old };
+    let Some((old_names, old_bytes)) = read(&sides.old) else { return false };
+    let Some((new_names, new_bytes)) = read(&sides.new) else { return false };
+    if old_bytes.as_deref() != new_bytes.as_deref() {
+        let owner = if new_bytes.is_some() { &sides.new } else { &sides.old };
         changes.changed.push(owner.identity(path));
     }
-    let mut names: BTreeSet<_> = old.into_iter().chain(new).flatten().collect();
+    let mut names: BTreeSet<_> = old_names.into_iter().chain(new_names).collect();
     // No host gets anything from the tests of a module, whose fixtures often link back to it.
     names.retain(|name| depth > 0 || !["spec", ".git"].contains(&name.as_str()));
     names.iter().all(|name| {

@@ -1,4 +1,7 @@
-//! Files in which some directories show others.
+//! Makes fetched modules appear inside a site's files, like mounts in a file system.
+//!
+//! With a mount from `modules/ntp` to a directory of the cache, reading `modules/ntp/metadata.json` reads the cached
+//! file. A mount without a target hides a directory. All other paths go to the wrapped [`Files`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -15,7 +18,7 @@ struct Mounted {
     table: Mounts,
 }
 
-/// Which directories show which others. Clones share it.
+/// A table of mounts. Clones share it.
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Mounts {
     working_directory: String,
@@ -41,11 +44,8 @@ impl Mounts {
     }
 
     pub(super) fn unmount(&mut self, place: &str) {
-        if let Some(identity) =
-            self.mounts.get(&self.absolute(place)).map(|mount| mount.identity.clone())
-        {
-            Arc::make_mut(&mut self.mounts).retain(|_, mount| mount.identity != identity);
-        }
+        let Some(removed) = self.mounts.get(&self.absolute(place)).cloned() else { return };
+        Arc::make_mut(&mut self.mounts).retain(|_, mount| mount.identity != removed.identity);
     }
 
     pub(crate) fn over(&self, files: Arc<dyn Files>) -> Arc<dyn Files> {
@@ -88,7 +88,7 @@ impl Mounts {
         ends.find_map(|end| Some((self.mounts.get(&path[..end])?, path[end..].to_owned())))
     }
 
-    /// Lists the mounts below a directory, each with the way to it.
+    /// Lists the mounts below a directory, each with its relative path.
     fn below(&self, directory: &str) -> impl Iterator<Item = (&str, &Mount)> {
         let start = format!("{}/", self.absolute(directory).trim_end_matches('/'));
         let mounts = self.mounts.range(start.clone()..);
@@ -131,15 +131,10 @@ impl Files for Mounted {
     }
 
     fn exists(&self, path: &str) -> bool {
-        match self.table.find(path) {
-            Some((mount, rest)) => {
-                mount.on_disk(&rest).is_some_and(|file| Path::new(&file).exists())
-            }
-            None => {
-                self.files.exists(path)
-                    || self.table.below(path).any(|mounted| mounted.1.target.is_some())
-            }
+        if let Some((mount, rest)) = self.table.find(path) {
+            return mount.on_disk(&rest).is_some_and(|file| Path::new(&file).exists());
         }
+        self.files.exists(path) || self.table.below(path).any(|(_, mount)| mount.target.is_some())
     }
 
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {

@@ -1,4 +1,7 @@
-//! What a repository suggests about all of its hosts.
+//! What a repository suggests about all of its hosts: their names, roles and operating systems.
+//!
+//! [`Conventions`] gathers that once for each tree. [`pairing`](super::pairing) then uses it to make the typical
+//! host of each sample. This file also has the steps that choose a host's machine, and that find its classes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -6,10 +9,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use strata_hiera::Dialect;
 use strata_hiera::index::Level;
 use strata_puppet::catalog::forms;
-use strata_site::model::host_name;
 use strata_site::model::hosts::short_name;
 use strata_site::model::sample::known::{merged, value_at};
 use strata_site::model::sample::{FULL_NAMES, SHORT_NAMES};
+use strata_site::{host_label, host_name};
 use strata_value::{Key, Map, Value};
 
 use super::machine::{self, Agent};
@@ -28,11 +31,11 @@ pub(super) struct Conventions<'s> {
     pub roles: Vec<Role>,
     /// The variables that make a host read each data file.
     pub files: BTreeMap<String, Vec<Assignment>>,
-    /// The values that have files, for each variable that does more than choose a level.
+    /// The variables that may decide a host's classes, each with the values that have a data file. See [`choices`].
     pub choices: BTreeMap<String, BTreeSet<String>>,
     /// The start and the variable of each class name that the main manifest computes.
     pub computed_classes: Vec<(String, String)>,
-    /// Whether it declares a class whose whole name is in one variable.
+    /// Whether the main manifest declares a class whose whole name is in one variable, as `include $role` does.
     pub has_class_in_variable: bool,
     /// The variables from which the main manifest makes the name of a role class.
     pub role_variables: BTreeSet<String>,
@@ -44,6 +47,7 @@ pub(super) struct Conventions<'s> {
     fact_sets: BTreeMap<String, FactSet>,
     /// The likeliest comes first.
     systems: Vec<System>,
+    /// Caches the facts of each system.
     machines: Mutex<BTreeMap<Option<System>, Map>>,
 }
 
@@ -67,25 +71,20 @@ impl<'s> Conventions<'s> {
         let mut host_names = Vec::new();
         let mut chosen_names = Vec::new();
         for assignments in files.values() {
-            match assignments.iter().find(|assignment| names_host(&assignment.variable)) {
-                Some(name) => host_names.push(name.text.as_str()),
-                None => chosen_names.push(
-                    assignments
-                        .iter()
-                        .map(|assignment| &*assignment.text)
-                        .collect::<Vec<_>>()
-                        .join(" "),
-                ),
+            if let Some(name) = assignments.iter().find(|part| names_host(&part.variable)) {
+                host_names.push(name.text.as_str());
+            } else {
+                let words: Vec<_> = assignments.iter().map(|part| part.text.as_str()).collect();
+                chosen_names.push(words.join(" "));
             }
         }
         let mut systems = votes::ranked_systems(newest, &chosen_names);
         let matrix = onceover::pairs(&newest.tree, directory, &classes);
         let in_use = || matrix.iter().filter_map(|(_, node)| fact_sets.get(node));
+        // The site file goes first, then the systems that Onceover tests, then those that only have a fact set.
         systems.sort_by_key(|system| {
-            (
-                !in_use().any(|facts| runs(facts, system)),
-                !fact_sets.values().any(|facts| runs(facts, system)),
-            )
+            let is_tested = in_use().any(|facts| runs(facts, system));
+            (!is_tested, !fact_sets.values().any(|facts| runs(facts, system)))
         });
         systems.splice(..0, named_systems.iter().cloned());
 
@@ -111,17 +110,19 @@ impl<'s> Conventions<'s> {
     }
 
     /// Gives a host the facts that Facter and the agent always give.
+    ///
+    /// They come from the fact set with the sample's name, or else one that its role is tested with, or else one
+    /// of its system. Without any, they are made up.
     pub(super) fn add_machine(&self, host: &mut TypicalHost, role: Option<&Role>) {
         let is_free = host.has_free_system();
-        let of_role = self
-            .matrix
-            .iter()
-            .filter(|row| is_free && role.is_some_and(|role| role.class == row.0));
-        let tested: Vec<_> = of_role.map(|(_, node)| node.as_str()).collect();
+        let mut tested = Vec::new();
+        if is_free && let Some(role) = role {
+            let of_role = self.matrix.iter().filter(|(class, _)| *class == role.class);
+            tested.extend(of_role.map(|(_, node)| node.as_str()));
+        }
         host.system = self.system_of(host, &tested);
 
-        let own =
-            self.fact_sets.get_key_value(strata_site::model::host_label(host_name(&host.sample)));
+        let own = self.fact_sets.get_key_value(host_label(host_name(&host.sample)));
         let paired = tested.iter().find_map(|name| self.fact_sets.get_key_value(*name));
         let usual = self.fact_sets.iter().find(|(_, set)| {
             is_free
@@ -158,9 +159,8 @@ impl<'s> Conventions<'s> {
             }
         }
         let is_linux = label.contains("linux");
-        candidates.extend(
-            self.systems.iter().filter(|system| !is_linux || system.kernel() == "Linux").cloned(),
-        );
+        let fits_label = |system: &&System| !is_linux || system.kernel() == "Linux";
+        candidates.extend(self.systems.iter().filter(fits_label).cloned());
 
         let agrees =
             |fact, own: &str| host.text(fact).is_none_or(|text| text.eq_ignore_ascii_case(own));
@@ -187,10 +187,19 @@ impl<'s> Conventions<'s> {
         }
         let mut trial = host.clone();
         self.assume(&mut trial, variable, &role.name);
-        let (classes, _) = self.sites[0].first_classes(&trial.facts(self.sites[0]));
+        let (classes, _) = self.first_classes(&trial);
         let classes = class_names(&classes);
         let is_whole_name = classes.contains(&role.name) && !classes.contains(&role.class);
         if is_whole_name { &role.class } else { &role.name }
+    }
+
+    /// Runs [`Site::first_classes`] for a host in the newest version.
+    pub(super) fn first_classes(&self, host: &TypicalHost) -> (Vec<Value>, Vec<String>) {
+        self.newest().first_classes(&host.facts(self.newest()))
+    }
+
+    pub(super) fn newest(&self) -> &Site {
+        self.sites[0]
     }
 
     /// Lists the known classes that the main manifest declares for a host.
@@ -199,8 +208,7 @@ impl<'s> Conventions<'s> {
     pub(super) fn reveal_classes(&self, host: &mut TypicalHost) -> Vec<String> {
         /// An unset fact may lead the code to ask for another.
         const MAX_ROUNDS: usize = 3;
-        let site = self.sites[0];
-        let (first, mut unknown) = site.first_classes(&host.facts(site));
+        let (first, mut unknown) = self.first_classes(host);
         let known = class_names(&first);
         let mut trial = host.clone();
         for _ in 0..MAX_ROUNDS {
@@ -210,7 +218,7 @@ impl<'s> Conventions<'s> {
             Arc::make_mut(&mut trial.unset)
                 .extend(unknown.iter().map(|variable| short_name(variable).to_owned()));
             let classes;
-            (classes, unknown) = site.first_classes(&trial.facts(site));
+            (classes, unknown) = self.first_classes(&trial);
             let revealed = class_names(&classes);
             if revealed.len() > known.len() && revealed.len() == classes.len() {
                 *host = trial;
@@ -231,7 +239,7 @@ fn names_host(variable: &str) -> bool {
     FULL_NAMES.iter().chain(&SHORT_NAMES).any(|name| *name == short_name(variable))
 }
 
-/// The preview of an upgrade has both dialects, and starts from the hosts of Puppet 7.
+/// Chooses the agent by the dialect. The preview of an upgrade has both dialects, and starts from Puppet 7.
 fn agent_of(sites: &[&Site]) -> Agent {
     let has_dialect = |dialect| sites.iter().any(|site| site.tree.dialect() == dialect);
     if has_dialect(Dialect::Puppet7) {
@@ -261,6 +269,8 @@ pub(super) fn lists_classes(site: &Site, data: &Map) -> bool {
 }
 
 /// Finds the variables that name a role, that the main manifest sets, or whose files list classes.
+///
+/// Each comes with its values. Variables that follow from a host's name, environment or machine are left out.
 fn choices(
     site: &Site,
     files: &BTreeMap<String, Vec<Assignment>>,
@@ -273,9 +283,7 @@ fn choices(
         let reader = site.hierarchy.levels.iter().find_map(Level::reader);
         let has_classes =
             site.tree.data_file(path, reader).is_some_and(|file| lists_classes(site, file.map()));
-        for Assignment { variable, text, .. } in
-            assignments.iter().filter(|assignment| !assignment.is_list)
-        {
+        for Assignment { variable, text, .. } in assignments.iter().filter(|part| !part.is_list) {
             let short = short_name(variable);
             values.entry(variable.clone()).or_default().insert(text.clone());
             if has_classes
@@ -295,6 +303,7 @@ fn choices(
     values
 }
 
+/// Finds `kind` in `include "role::${kind}"`.
 fn role_variables(computed_classes: &[(String, String)], roles: &[Role]) -> BTreeSet<String> {
     let mut variables = BTreeSet::new();
     for (start, variable) in computed_classes {

@@ -1,4 +1,7 @@
 //! The facts that Facter and the agent give on a typical machine.
+//!
+//! `machines.yaml` has them in sections: for any system, for a kernel and for a family. This file merges the sections
+//! that apply, and adds the facts of the release and the legacy facts.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
@@ -50,7 +53,7 @@ pub(super) struct TypicalFacts {
 }
 
 impl TypicalFacts {
-    /// Code that names an interface or a disk knows the site's machines better than a typical one does.
+    /// Whether code reads into an interface or a disk that the typical machine lacks. Real hosts probably have it.
     fn lacks_device(&self, name: Key, path: &[Key]) -> bool {
         let device = match (name.as_str(), path) {
             (Some("networking"), [list, _, ..]) if list.as_str() == Some("interfaces") => {
@@ -68,12 +71,11 @@ impl TypicalFacts {
 impl FactSource for TypicalFacts {
     fn fact(&self, name: Key, path: &[Key]) -> Result<Option<Value>, UnknownFact> {
         let value = self.values.get(name);
+        let is_unset = |end| self.unset.contains(&crate::catalog::dotted(name, &path[..end]));
         let is_known = self.machine.get(name).is_some() && !self.lacks_device(name, path)
             || value.is_some_and(|value| has_path(value, path))
             || self.agent.withholds(name)
-            || !self.unset.is_empty()
-                && (0..=path.len())
-                    .any(|end| self.unset.contains(&crate::catalog::dotted(name, &path[..end])));
+            || !self.unset.is_empty() && (0..=path.len()).any(is_unset);
         if is_known { Ok(value.cloned()) } else { Err(UnknownFact::of_sample()) }
     }
 
@@ -92,12 +94,8 @@ impl FactSource for TypicalFacts {
 }
 
 fn has_path(value: &Value, path: &[Key]) -> bool {
-    match (value.as_map(), path) {
-        (Some(map), [first, rest @ ..]) => {
-            map.get(*first).is_some_and(|value| has_path(value, rest))
-        }
-        _ => true,
-    }
+    let (Some(map), [first, rest @ ..]) = (value.as_map(), path) else { return true };
+    map.get(*first).is_some_and(|value| has_path(value, rest))
 }
 
 /// Returns the facts of a machine. Without a system, they are those that all systems share.
@@ -162,6 +160,7 @@ fn facts_of_release(system: &System) -> Vec<(&'static str, String)> {
     facts
 }
 
+/// Derives facts such as `osfamily` and `ipaddress_eth0` from the structured ones.
 fn legacy_facts(facts: &Map) -> Map {
     let mut all = Vec::new();
     for (legacy, modern) in OF_MACHINE {
@@ -173,10 +172,9 @@ fn legacy_facts(facts: &Map) -> Map {
         for name in names {
             for (legacy, modern) in OF_MACHINE {
                 let Some(member) = modern.strip_prefix("networking.") else { continue };
-                let value = value_at(interfaces, &format!("{name}.{member}"));
-                all.extend(
-                    value.map(|value| (Key::new(&format!("{legacy}_{name}")), value.clone())),
-                );
+                if let Some(value) = value_at(interfaces, &format!("{name}.{member}")) {
+                    all.push((Key::new(&format!("{legacy}_{name}")), value.clone()));
+                }
             }
         }
     }

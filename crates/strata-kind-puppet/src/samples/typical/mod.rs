@@ -37,6 +37,7 @@ use conventions::Conventions;
 use machine::{Agent, TypicalFacts};
 pub use system::System;
 
+/// The choices that turn a sample into one host.
 #[derive(Clone, Default)]
 pub(crate) struct TypicalHost {
     sample: Facts,
@@ -48,17 +49,20 @@ pub(crate) struct TypicalHost {
     /// Whether its name leads to that definition.
     matches_node: bool,
     pub system: Option<System>,
+    /// How an assumption names `machine`, such as `Debian 12`.
     machine_name: String,
+    /// The facts that Facter gives on its system.
     machine: Map,
     agent: Agent,
-    /// Those of the sample, and those that it is paired with.
+    /// The facts of the sample, and the assumed ones. They override `machine`.
     facts: Map,
     variables: Map,
-    /// Those that it gets as if from a node classifier, where they exist.
+    /// The classes that it gets as if from a node classifier, in each revision that defines them.
     pub classes: Vec<String>,
     role: RoleEvidence,
+    /// The facts and variables that count as undefined, rather than unknown.
     unset: Arc<BTreeSet<String>>,
-    /// Those that hold whatever the code reads.
+    /// The assumptions that apply whatever the code reads.
     assumptions: BTreeSet<Assumption>,
 }
 
@@ -70,6 +74,7 @@ enum RoleEvidence {
     /// It lacks no variable that chooses classes.
     #[default]
     Implied,
+    /// A variable that it lacks may give it more classes.
     Missing,
 }
 
@@ -143,7 +148,7 @@ impl Fleet {
         }
     }
 
-    /// Returns a fleet with the same files.
+    /// Returns a fleet of typical hosts, with the same files.
     pub(crate) fn of_typical_hosts(&self, hosts: &Arc<[TypicalHost]>) -> Self {
         let facts: Arc<[_]> =
             hosts.iter().map(|host| host.facts(&self.parts[host.part].site)).collect();
@@ -156,14 +161,9 @@ impl Fleet {
             }
             let own: Vec<_> = ids.iter().map(|id| &facts[*id as usize]).collect();
             let Site { tree, code, .. } = &part.site;
-            let mut site = Site::index(
-                tree.twin(),
-                &own,
-                code.clone(),
-                Assume::Complete,
-                Reach::AllFiles,
-                None,
-            );
+            let tree = tree.twin();
+            let mut site =
+                Site::index(tree, &own, code.clone(), Assume::Complete, Reach::AllFiles, None);
             site.is_typical = true;
             sites.push((site, ids));
         }
@@ -179,9 +179,8 @@ impl Fleet {
         read: impl IntoIterator<Item = &'n str>,
     ) -> BTreeSet<Assumption> {
         let Some(host) = self.typical_hosts.get(id as usize) else { return BTreeSet::new() };
-        let (part, local) = self.place(id);
-        let typical = &part.site.hosts[local];
-        let sample = part.site.tree.scope(&host.sample).without_code();
+        let site = self.site_of(id);
+        let sample = site.tree.scope(&host.sample).without_code();
         let of_levels = self.variables();
         let mut all = host.assumptions.clone();
         for name in read.into_iter().filter(|variable| !sample.knows(variable)) {
@@ -193,8 +192,8 @@ impl Fleet {
             } else if host.machine.get(root).is_some() || short == "facts" {
                 all.insert(Assumption::Machine(host.machine_name.clone()));
             } else if (is_of_level || host.unset.contains(short))
-                && (name != short || !part.site.code.sets_variable(short))
-                && typical.lookup(name).is_none()
+                && (name != short || !site.code.sets_variable(short))
+                && self.variable(id, name).is_none()
             {
                 all.insert(Assumption::Unset(shown_name(short)));
             }
@@ -209,7 +208,7 @@ fn is_same_sample(one: &Facts, other: &Facts) -> bool {
             && one.clone().without_unknowns().values == other.clone().without_unknowns().values
 }
 
-/// `versions` have the same samples. The newest comes first.
+/// Makes one typical host for each sample, to suit all `versions`. These have the same samples, and the newest is first.
 fn typical_hosts(versions: &[&Fleet]) -> Arc<[TypicalHost]> {
     let newest = versions[0];
     let mut hosts = vec![TypicalHost::default(); newest.facts.len()];
@@ -274,10 +273,7 @@ impl TypicalHost {
 
     /// Returns its facts in one version of the site.
     fn facts(&self, site: &Site) -> Facts {
-        let mut of_name = Map::default();
-        for (fact, text) in facts_of_name(&self.name) {
-            of_name = with_value(&of_name, &steps(fact), Value::string(text));
-        }
+        let of_name = with_facts_of_name(Map::default(), &self.name);
         let values = self.agent.sent(merged(&self.machine, &merged(&of_name, &self.facts)));
         let mut classes = self.sample.classes().clone();
         for class in self.classes.iter().filter(|class| site.code.may_define(class)) {
@@ -307,6 +303,14 @@ impl TypicalHost {
         let places = [&self.variables, self.sample.parameters(), &self.facts];
         places.into_iter().find_map(|values| value_at(values, short_name(variable)))?.as_str()
     }
+}
+
+/// Adds the facts that follow from a host's name, such as `fqdn`.
+fn with_facts_of_name(mut facts: Map, name: &str) -> Map {
+    for (fact, text) in facts_of_name(name) {
+        facts = with_value(&facts, &steps(fact), Value::string(text));
+    }
+    facts
 }
 
 fn shown_name(variable: &str) -> String {

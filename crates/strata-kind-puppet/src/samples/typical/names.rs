@@ -13,11 +13,11 @@ use strata_puppet::{Environment, NodeMatch};
 const DOMAIN: &str = "example.com";
 const MAX_EXAMPLES: usize = 32;
 const MAX_DOMAINS: usize = 32;
-/// That of a name in the DNS.
+/// The longest name that the DNS allows.
 const MAX_LENGTH: usize = 253;
 
 pub(super) struct HostNames<'e> {
-    /// Of each version of the code.
+    /// The node definitions of each version of the code.
     nodes: Vec<Nodes<'e>>,
     /// The most common comes first.
     domains: Vec<String>,
@@ -37,10 +37,8 @@ impl<'e> HostNames<'e> {
     /// `known` are the whole and the short names of the hosts with data files.
     pub(super) fn new(versions: &[&'e Environment], known: &[&str]) -> Self {
         let nodes: Vec<_> = versions.iter().map(|version| Nodes::new(version)).collect();
-        let mut names: Vec<_> = known.iter().map(|name| (*name).to_owned()).collect();
-        names.extend(
-            nodes.iter().flat_map(|version| version.names.iter().map(|name| (*name).to_owned())),
-        );
+        let of_nodes = nodes.iter().flat_map(|version| &version.names);
+        let mut names: Vec<_> = known.iter().chain(of_nodes).map(ToString::to_string).collect();
         let taken = names.iter().map(|name| first_part(name).to_owned()).collect();
         let patterns = nodes.iter().flat_map(|version| &version.patterns);
         names.extend(patterns.filter_map(|pattern| examples(pattern).into_iter().next()));
@@ -69,8 +67,7 @@ impl<'e> HostNames<'e> {
 
     /// Whether all versions have a definition, which is given as it is written.
     pub(super) fn is_in_all_versions(&self, node: &str) -> bool {
-        let pattern = node.strip_prefix('/').and_then(|rest| rest.strip_suffix('/'));
-        self.nodes.iter().all(|version| match pattern {
+        self.nodes.iter().all(|version| match node.strip_circumfix('/', '/') {
             Some(pattern) => version.patterns.contains(pattern),
             None => version.names.contains(node),
         })
@@ -88,9 +85,7 @@ impl<'e> HostNames<'e> {
 
     /// Returns a name that runs a definition, which is a `/pattern/` or a name itself.
     pub(super) fn example_of(&self, node: &str) -> Option<String> {
-        let Some(pattern) = node.strip_prefix('/').and_then(|inner| inner.strip_suffix('/')) else {
-            return Some(node.to_owned());
-        };
+        let Some(pattern) = node.strip_circumfix('/', '/') else { return Some(node.to_owned()) };
         let domains: Vec<_> = self.domains.iter().map(String::as_str).collect();
         let mut names = Vec::new();
         for example in examples(pattern) {
@@ -103,7 +98,7 @@ impl<'e> HostNames<'e> {
         for name in names.iter_mut().filter(|name| name.starts_with(['.', '-'])) {
             name.insert_str(0, "sample");
         }
-        // If the pattern has changed, a host that only one version knows shows that best.
+        // If the pattern has changed, prefer a name that only one version matches. Then prefer one without a sample.
         let has_changed = self.nodes.iter().any(|version| !version.patterns.contains(pattern));
         names.sort_by_cached_key(|name| {
             let is_in_all =
@@ -140,6 +135,10 @@ pub(super) fn first_part(name: &str) -> &str {
     name.split('.').next().unwrap_or(name)
 }
 
+pub(super) fn domain_of(name: &str) -> &str {
+    name.split_once('.').map_or(DOMAIN, |(_, domain)| domain)
+}
+
 /// Completes a domain that is empty or ends in a dot.
 fn completed(start: &str, known: &[&str]) -> String {
     if !start.is_empty() && !start.ends_with('.') {
@@ -149,13 +148,10 @@ fn completed(start: &str, known: &[&str]) -> String {
     whole.map_or_else(|| format!("{start}{DOMAIN}"), |domain| (*domain).to_owned())
 }
 
-fn parse(pattern: &str) -> Option<Hir> {
-    ParserBuilder::new().unicode(false).utf8(false).build().parse(pattern).ok()
-}
-
 /// Lists short strings that match a pattern.
 pub(super) fn examples(pattern: &str) -> Vec<String> {
-    parse(pattern).as_ref().map_or_default(examples_of)
+    let parsed = ParserBuilder::new().unicode(false).utf8(false).build().parse(pattern);
+    parsed.as_ref().map_or_default(examples_of)
 }
 
 fn examples_of(pattern: &Hir) -> Vec<String> {

@@ -22,6 +22,7 @@ use strata_site::model::{HostId, host_name};
 use strata_value::{Key, Map, Value};
 
 use super::conventions::{Conventions, lists_classes};
+use super::names::{domain_of, first_part};
 use super::{Assumption, RoleEvidence, TypicalHost, shown_name};
 use crate::samples::roles::{self, Role, is_same_name};
 
@@ -29,7 +30,7 @@ use crate::samples::roles::{self, Role, is_same_name};
 const PLAIN_ROLES: [&str; 5] = ["default", "base", "generic", "common", "server"];
 
 impl Conventions<'_> {
-    /// `id` is that of the sample in the sites.
+    /// Makes the typical host of a sample, which has this `id` in the sites.
     pub(super) fn typical_host(&self, sample: &Facts, id: HostId) -> TypicalHost {
         let mut facts = sample.clone().without_unknowns().values;
         if let Some(trusted) = &sample.trusted {
@@ -47,7 +48,7 @@ impl Conventions<'_> {
         let has_name = self.add_name(&mut host);
         let has_classes = host.node.is_some()
             || !sample.classes().is_empty()
-            || data.iter().any(|entries| lists_classes(self.sites[0], entries));
+            || data.iter().any(|entries| lists_classes(self.newest(), entries));
 
         let mut role = self.stated_role(&host, &data);
         if role.is_some() {
@@ -58,6 +59,7 @@ impl Conventions<'_> {
         if !has_name && sample.node().is_none() {
             self.add_node(&mut host, role.as_deref());
         }
+        // A host that gets no classes otherwise needs a guessed role: from its name, or else from the files around it.
         if role.is_none() && !has_classes {
             role = self.role_in_name(&host);
         }
@@ -68,6 +70,7 @@ impl Conventions<'_> {
         }
         let class = role.and_then(|name| self.role_named(&name));
         self.add_machine(&mut host, class);
+        // The sample of a new or removed node definition already shows its role.
         let is_shown_by_node = !has_name && class.is_some_and(|role| self.comes_with_node(role));
         if host.node.is_none() && !is_shown_by_node {
             self.add_classes(&mut host, class.filter(|_| !has_classes), &data);
@@ -89,11 +92,12 @@ impl Conventions<'_> {
         for site in &self.sites {
             let hierarchy = &site.hierarchy;
             for &source in &hierarchy.sources_of[id as usize] {
-                if !site.is_open(source) && !hierarchy.is_fixed(source) {
-                    let file = hierarchy.source(source).file.map(|id| &hierarchy.files[id]);
-                    all.extend(
-                        file.filter(|file| !file.layer.is_module()).map(|file| file.map.clone()),
-                    );
+                if !site.is_open(source)
+                    && !hierarchy.is_fixed(source)
+                    && let Some(file) = hierarchy.file_of_source(source)
+                    && !file.layer.is_module()
+                {
+                    all.push(file.map.clone());
                 }
             }
         }
@@ -108,8 +112,9 @@ impl Conventions<'_> {
             ["host", "hostname", "certname"].iter().any(|ending| name.ends_with(ending))
         };
         let copy = host.variables.iter().find(|entry| entry.key.as_str().is_some_and(is_copy));
+        let has_certname = host.text("clientcert").is_some();
         let told = match host.text("hostname").or(copy.and_then(|entry| entry.value.as_str())) {
-            _ if host.text("clientcert").is_some() => host.text("clientcert").map(str::to_owned),
+            _ if has_certname => host.text("clientcert").map(str::to_owned),
             Some(name) if name.contains('.') => Some(name.to_owned()),
             Some(short) => Some(self.names.with_domain(short)),
             None => written.as_deref().and_then(|node| self.names.example_of(node)),
@@ -121,13 +126,13 @@ impl Conventions<'_> {
             .unwrap_or_else(|| format!("sample.{}", domain.unwrap_or(self.names.usual_domain())));
 
         let of_name = if has_name { self.names.node_of(&host.name) } else { None };
-        // A host that is made like another keeps that one's definition.
-        let is_forced = host.sample.node().is_some() && host.text("clientcert").is_some();
+        // A sample with both a certname and a definition, as from `--like`, keeps that definition whatever its name.
+        let is_forced = host.sample.node().is_some() && has_certname;
         host.matches_node = has_name && !is_forced;
         host.node = written.or(of_name);
         let is_decided_by_name =
             || host.sample.node().is_none() || !self.names.is_stable(&host.name);
-        if host.node.is_some() && host.text("clientcert").is_none() && is_decided_by_name() {
+        if host.node.is_some() && !has_certname && is_decided_by_name() {
             host.assumptions.insert(Assumption::Name);
         }
         has_name
@@ -150,11 +155,8 @@ impl Conventions<'_> {
         if host.node.is_some() || !host.sample.classes().is_empty() {
             return false;
         }
-        let mut unknown = self
-            .choices
-            .keys()
-            .chain(&self.role_variables)
-            .filter(|variable| host.text(variable).is_none());
+        let variables = self.choices.keys().chain(&self.role_variables);
+        let mut unknown = variables.filter(|variable| host.text(variable).is_none());
         unknown.any(|variable| {
             roles::is_variable(variable)
                 || !has_classes && !self.unset.contains(short_name(variable))
@@ -167,14 +169,16 @@ impl Conventions<'_> {
         exact.or_else(|| self.roles.iter().find(|role| role.is_named(name)))
     }
 
+    /// For each variable of roles, lists the roles that have a data file.
+    fn roles_with_data(&self) -> impl Iterator<Item = &BTreeSet<String>> {
+        let of_roles = self.choices.iter().filter(|(variable, _)| roles::is_variable(variable));
+        of_roles.map(|(_, values)| values)
+    }
+
+    /// Finds the role `db` for `db1.example.com`.
     fn role_in_name(&self, host: &TypicalHost) -> Option<String> {
-        let of_files = self
-            .choices
-            .iter()
-            .filter(|choice| roles::is_variable(choice.0))
-            .flat_map(|choice| choice.1);
-        let all = of_files.chain(self.roles.iter().map(|role| &role.name));
-        longest_in(super::names::first_part(&host.name), all).cloned()
+        let all = self.roles_with_data().flatten().chain(self.roles.iter().map(|role| &role.name));
+        longest_in(first_part(&host.name), all).cloned()
     }
 
     /// If `clusters/alpha/roles` has only `db.yaml`, a host of that cluster is probably a database.
@@ -183,16 +187,10 @@ impl Conventions<'_> {
         for assignments in self.files.values().filter(|assignments| assignments.len() > 1) {
             let (of_role, others): (Vec<_>, Vec<_>) =
                 assignments.iter().partition(|assignment| roles::is_variable(&assignment.variable));
-            if others
-                .iter()
-                .all(|assignment| host.text(&assignment.variable) == Some(&assignment.text))
-            {
-                let variables =
-                    others.iter().map(|assignment| assignment.variable.as_str()).collect();
-                by_variables
-                    .entry(variables)
-                    .or_default()
-                    .extend(of_role.iter().map(|assignment| &assignment.text));
+            if others.iter().all(|other| host.text(&other.variable) == Some(&other.text)) {
+                let variables = others.iter().map(|other| other.variable.as_str()).collect();
+                let roles = by_variables.entry(variables).or_default();
+                roles.extend(of_role.iter().map(|role| &role.text));
             }
         }
         by_variables.into_values().find(|roles| roles.len() == 1)?.pop_first().cloned()
@@ -200,7 +198,7 @@ impl Conventions<'_> {
 
     /// Gives a host without a name the node definition that has its role, or that sets one of its variables.
     fn add_node(&self, host: &mut TypicalHost, role: Option<&str>) {
-        let code = self.sites[0].code.environment();
+        let code = self.newest().code.environment();
         let of_role = role.and_then(|name| self.role_named(name)?.node.clone());
         let node = of_role.or_else(|| self.node_that_sets(&host.variables));
         // A definition that comes or goes has a sample of its own, which shows that in one line.
@@ -208,6 +206,7 @@ impl Conventions<'_> {
         if code.nodes().any(|node| node.to_string() != "default") {
             host.assumptions.insert(Assumption::Classes);
         }
+        // The node definition sets some variables itself, so the host must not bring them.
         let (of_nodes, others): (Vec<_>, Vec<_>) =
             host.variables.iter().cloned().partition(|entry| code.may_set_in_node(entry.key));
         let Some(node) = &host.node else {
@@ -223,8 +222,9 @@ impl Conventions<'_> {
         }
     }
 
+    /// Finds a node definition that assigns one of the variables the same string.
     fn node_that_sets(&self, variables: &Map) -> Option<String> {
-        for file in self.sites[0].code.files.iter().filter(|file| file.place.is_main_manifest()) {
+        for file in self.newest().code.files.iter().filter(|file| file.place.is_main_manifest()) {
             for assignment in &file.found.assignments {
                 if let Owner::Node(at) = assignment.context.owner
                     && let Some(text) = assignment.value.as_literal()
@@ -239,7 +239,7 @@ impl Conventions<'_> {
 
     /// Sets the variables for the role, and those whose values are in the host's name.
     fn add_variables(&self, host: &mut TypicalHost, role: Option<&str>, lacks_classes: bool) {
-        let code = self.sites[0].code.environment();
+        let code = self.newest().code.environment();
         let of_node = self.roles.iter().find(|role| role.node.is_some() && role.node == host.node);
         let class = role.and_then(|name| self.role_named(name)).or(of_node);
         let role = class.map(|class| class.name.as_str()).or(role);
@@ -247,11 +247,13 @@ impl Conventions<'_> {
             let value = match role {
                 Some(role) if roles::is_variable(variable) => {
                     let of_file = values.iter().find(|value| is_same_name(value, role));
-                    let class =
-                        class.filter(|_| host.node.is_none() && host.text(variable).is_none());
-                    of_file
-                        .map(String::as_str)
-                        .or_else(|| Some(self.value_for(host, variable, class?)))
+                    let needs_value = host.node.is_none() && host.text(variable).is_none();
+                    match (of_file, class) {
+                        (None, Some(class)) if needs_value => {
+                            Some(self.value_for(host, variable, class))
+                        }
+                        _ => of_file.map(String::as_str),
+                    }
                 }
                 _ if roles::is_variable(variable) => None,
                 _ if lacks_classes || code.may_set(Key::new(short_name(variable))) => {
@@ -272,7 +274,7 @@ impl Conventions<'_> {
 
     /// Sets a variable, unless the host has it, or the main manifest computes it from the name alone.
     pub(super) fn assume(&self, host: &mut TypicalHost, variable: &str, text: &str) {
-        let site = self.sites[0];
+        let site = self.newest();
         let code = site.code.environment();
         let path = steps(short_name(variable));
         if host.text(variable).is_some() || code.may_set_in_node(path[0]) && host.node.is_some() {
@@ -286,8 +288,7 @@ impl Conventions<'_> {
         } else {
             host.facts = with_value(&host.facts, &path, Value::string(text));
         }
-        let is_role = roles::is_variable(variable);
-        host.assumptions.insert(if is_role {
+        host.assumptions.insert(if roles::is_variable(variable) {
             Assumption::Classes
         } else {
             Assumption::Variable(shown_name(variable))
@@ -296,13 +297,12 @@ impl Conventions<'_> {
 
     /// For `include "node::${kind}"`, gives a host without `kind` a value such as `base`. Returns that class.
     fn assume_plain_class(&self, host: &mut TypicalHost) -> Option<String> {
-        let site = self.sites[0];
+        let code = &self.newest().code;
         for (start, variable) in &self.computed_classes {
+            let exists = |name: &&str| code.may_define(&format!("{start}{name}"));
             if host.text(variable).is_none()
                 && !self.role_variables.contains(variable)
-                && let Some(name) = PLAIN_ROLES
-                    .iter()
-                    .find(|plain| site.code.may_define(&format!("{start}{plain}")))
+                && let Some(name) = PLAIN_ROLES.into_iter().find(exists)
             {
                 self.assume(host, variable, name);
                 return Some(format!("{start}{name}"));
@@ -311,10 +311,12 @@ impl Conventions<'_> {
         None
     }
 
+    /// Gives a host without a node definition the class of its role, unless the main manifest declares that anyway.
+    ///
     /// A host that has neither a role nor any class gets the plainest role, and the classes that its data configures.
     fn add_classes(&self, host: &mut TypicalHost, role: Option<&Role>, data: &[Map]) {
         if let Some(role) = role {
-            let (_, unknown) = self.sites[0].first_classes(&host.facts(self.sites[0]));
+            let (_, unknown) = self.first_classes(host);
             for variable in unknown.iter().filter(|variable| roles::is_variable(variable)) {
                 self.assume(host, variable, self.value_for(host, variable, role));
             }
@@ -322,7 +324,7 @@ impl Conventions<'_> {
         let mut revealed = host.clone();
         let mut declared = self.reveal_classes(&mut revealed);
         let has_class =
-            role.is_some() || declared.iter().any(|class| self.sites[0].code.may_define(class));
+            role.is_some() || declared.iter().any(|class| self.newest().code.may_define(class));
         if !has_class && let Some(class) = self.assume_plain_class(host) {
             declared = vec![class];
         } else {
@@ -330,21 +332,18 @@ impl Conventions<'_> {
         }
         let mut classes = BTreeSet::from_iter(role.map(|role| role.class.as_str()));
         if role.is_none() && declared.is_empty() && host.sample.classes().is_empty() {
-            let has_file = |name| {
-                self.choices
-                    .iter()
-                    .any(|choice| roles::is_variable(choice.0) && choice.1.contains(name))
+            let exists = |name: &&str| {
+                self.role_named(name).is_some()
+                    || self.roles_with_data().any(|all| all.contains(*name))
             };
-            let exists = |name: &&'static str| self.role_named(name).is_some() || has_file(*name);
             if let Some(name) = PLAIN_ROLES.into_iter().find(exists) {
                 classes.extend(self.role_named(name).map(|role| role.class.as_str()));
                 self.add_variables(host, Some(name), false);
             }
-            let keys = data.iter().flatten().filter_map(|entry| entry.key.as_str());
-            for key in
-                keys.filter(|key| self.sites.iter().any(|site| site.code.parameter(key).is_some()))
-            {
-                classes.extend(key.rsplit_once("::").map(|(class, _)| class));
+            for key in data.iter().flatten().filter_map(|entry| entry.key.as_str()) {
+                if self.sites.iter().any(|site| site.code.parameter(key).is_some()) {
+                    classes.extend(key.rsplit_once("::").map(|(class, _)| class));
+                }
             }
         }
         classes.retain(|class| declared.iter().all(|other| other != class));
@@ -357,7 +356,7 @@ impl Conventions<'_> {
 
 /// Returns a name in the domain of a model. The model's own name would make it read that host's data.
 pub(super) fn made_up_name(model: &str) -> String {
-    format!("sample.{}", model.split_once('.').map_or("example.com", |(_, domain)| domain))
+    format!("sample.{}", domain_of(model))
 }
 
 /// Finds the longest value that a name has as whole words. `db-main1.fra` has `db`, `db_main` and `fra`.
@@ -368,8 +367,8 @@ fn longest_in<'v>(name: &str, values: impl Iterator<Item = &'v String>) -> Optio
         format!("-{}", parts.collect::<Vec<_>>().join("-"))
     };
     let name = words(name);
-    // This rules out most values at once. The name is ASCII by now.
-    let letters = name.bytes().fold(0_u128, |all, it| all | (1 << it));
+    // One bit for each ASCII character of the name. A value with any other letter is ruled out at once.
+    let letters = name.bytes().fold(0_u128, |all, byte| all | (1 << byte));
     let is_in_name = |value: &&String| {
         if !value.bytes().all(|byte| !byte.is_ascii_alphanumeric() || letters & (1 << byte) != 0) {
             return false;

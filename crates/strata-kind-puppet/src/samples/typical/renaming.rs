@@ -1,13 +1,11 @@
-//! Gives a typical host another name, so that it takes a branch which tests the name.
+//! Gives a typical host another name, so that a diff can reach a branch such as `if $hostname =~ /-test$/`.
 
 use strata_puppet::Environment;
 use strata_ruby_text::Pattern;
-use strata_site::model::sample::facts_of_name;
-use strata_site::model::sample::known::{steps, with_value};
-use strata_value::Value;
 
-use super::TypicalHost;
-use super::names::{examples, first_part};
+use super::names::{domain_of, examples, first_part};
+use super::{TypicalHost, with_facts_of_name};
+use crate::samples::matching_node;
 
 /// The examples of a node definition that are joined with those of a test.
 const MAX_NODE_EXAMPLES: usize = 2;
@@ -39,15 +37,11 @@ impl TypicalHost {
             if !is_like(&name, pattern, has_domain) {
                 continue;
             }
-            let node = code.node_of(Some(&name)).and_then(|position| code.nodes().nth(position));
-            if node.map_or("default".to_owned(), ToString::to_string) != own_node {
-                continue;
+            let node = matching_node(code, &name);
+            if node.map_or("default".to_owned(), ToString::to_string) == own_node {
+                let facts = with_facts_of_name(self.facts.clone(), &name);
+                return Some(Self { name, facts, ..self.clone() });
             }
-            let mut facts = self.facts.clone();
-            for (fact, text) in facts_of_name(&name) {
-                facts = with_value(&facts, &steps(fact), Value::string(text));
-            }
-            return Some(Self { name, facts, ..self.clone() });
         }
         None
     }
@@ -56,7 +50,7 @@ impl TypicalHost {
     ///
     /// `/-test$/` and `node /^signer/` give `sample-test.example.com` and `signer-test.example.com`, among others.
     fn candidates(&self, pattern: &Pattern) -> Vec<String> {
-        let node = self.node.as_deref().and_then(|node| node.strip_prefix('/')?.strip_suffix('/'));
+        let node = self.node.as_deref().and_then(|node| node.strip_circumfix('/', '/'));
         let of_node = node.map_or_default(examples);
         let of_test = examples(pattern.source());
         let mut names = [&of_test[..], &of_node].concat();
@@ -66,7 +60,6 @@ impl TypicalHost {
                 names.push(format!("{}{node}", first_part(test)));
             }
         }
-        let domain = self.name.split_once('.').map_or("example.com", |(_, domain)| domain);
         for name in &mut names {
             if name.is_empty() || name.starts_with(['.', '-']) {
                 name.insert_str(0, "sample");
@@ -78,7 +71,7 @@ impl TypicalHost {
                 name.push('.');
             }
             if name.ends_with('.') {
-                name.push_str(domain);
+                name.push_str(domain_of(&self.name));
             }
         }
         names

@@ -54,7 +54,10 @@ pub(super) type Mention = (&'static str, Option<String>);
 impl System {
     /// Reads a name such as `Debian 13`, `Ubuntu-22.04-64`, `bookworm` or `macOS`.
     pub fn parse(text: &str) -> Option<Self> {
-        let (name, release) = mentions(text).into_iter().next()?;
+        Self::mentioned(mentions(text).first()?)
+    }
+
+    fn mentioned((name, release): &Mention) -> Option<Self> {
         Some(Self::named(name)?.with_release(release.as_deref()))
     }
 
@@ -80,18 +83,18 @@ impl System {
     }
 
     pub(super) fn codename(&self) -> Option<&'static str> {
-        CODENAMES
-            .iter()
-            .find(|codename| codename.1 == self.name && codename.2 == self.release)
-            .map(|codename| codename.0)
+        let mut all = CODENAMES.into_iter();
+        let own = all.find(|(_, name, release)| *name == self.name && *release == self.release);
+        own.map(|(codename, ..)| codename)
     }
 
     /// Lists the systems that a text names, without repeats.
     pub(crate) fn named_in(text: &str) -> Vec<Self> {
         let mut all = Vec::new();
-        for (name, release) in mentions(text) {
-            let system = Self::named(name).map(|system| system.with_release(release.as_deref()));
-            all.extend(system.filter(|system| !all.contains(system)));
+        for system in mentions(text).iter().filter_map(Self::mentioned) {
+            if !all.contains(&system) {
+                all.push(system);
+            }
         }
         all
     }
@@ -138,26 +141,19 @@ fn release_at(name: &str, text: &str) -> Option<String> {
     let digits = text.split(|c: char| !c.is_ascii_digit()).next()?;
     let number = |length| digits.get(..length)?.parse::<u32>().ok();
     // The number of a host, as in `debian01`, is not a release.
-    match name {
-        "Ubuntu" => {
-            number(2).filter(|year| (12..40).contains(year)).map(|year| format!("{year}.04"))
-        }
-        "Darwin" if text.starts_with("10.15") || digits == "1015" => Some("10.15".to_owned()),
-        "Darwin" => {
-            number(2).filter(|major| (11..40).contains(major)).map(|major| major.to_string())
-        }
+    let major = match name {
+        "Ubuntu" => number(2).filter(|year| (12..40).contains(year)),
+        "Darwin" if text.starts_with("10.15") || digits == "1015" => return Some("10.15".into()),
+        "Darwin" => number(2).filter(|major| (11..40).contains(major)),
         "windows" => {
             let server = number(4).filter(|year| (2008..2040).contains(year));
-            server
-                .or(number(2).filter(|major| matches!(major, 10 | 11)))
-                .map(|major| major.to_string())
+            server.or(number(2).filter(|major| matches!(major, 10 | 11)))
         }
         _ if digits.starts_with('0') => None,
-        "Fedora" | "Amazon" => number(digits.len()).map(|major| major.to_string()),
-        _ => number(digits.len())
-            .filter(|major| (5..20).contains(major))
-            .map(|major| major.to_string()),
-    }
+        "Fedora" | "Amazon" => number(digits.len()),
+        _ => number(digits.len()).filter(|major| (5..20).contains(major)),
+    }?;
+    Some(if name == "Ubuntu" { format!("{major}.04") } else { major.to_string() })
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
-//! Finds the systems that a repository suggests.
+//! Guesses which operating systems the hosts of a repository run, for the typical hosts of samples.
 //!
-//! Each file votes once for each system that it names. `os/Debian-12.yaml` and `metadata.json` say more than a word
+//! Each file votes once for each system that it names. A name such as `os/Debian-12.yaml` says more than a word
 //! in code, which is often there for an exception. A package manager votes for a whole family.
 
 use std::cmp::Reverse;
@@ -11,6 +11,7 @@ use super::system::{Mention, mentions};
 use crate::Site;
 use crate::samples::systems;
 
+/// The weight of a data file's name. A mention in code has the weight 1.
 const VOTES_OF_A_NAME: usize = 5;
 
 /// A large repository says the same in some of its files as in all.
@@ -56,7 +57,7 @@ pub(super) fn ranked_systems(site: &Site, file_names: &[String]) -> Vec<System> 
     // Code for Unix seldom names its system, while code for Windows does.
     votes.of_families.retain(|family, count| *family != "windows" || *count > with_unix_paths);
 
-    let mut all: Vec<_> = System::all().map(|system| votes.with_likely_release(system)).collect();
+    let mut all: Vec<_> = System::all().map(|system| votes.with_likely_release(&system)).collect();
     all.sort_by_key(|system| {
         Reverse((votes.of_families.get(system.family()), votes.of_name(system)))
     });
@@ -75,23 +76,29 @@ impl Votes {
         }
     }
 
-    /// `Debian` and `RedHat` without a release usually mean the family, so they count less.
+    /// Lists the votes for each release of a system, and those that name no release.
+    fn of_releases(&self, system: &System) -> impl Iterator<Item = (Option<&str>, usize)> {
+        let own = self.of_systems.iter().filter(|((name, _), _)| *name == system.name);
+        own.map(|((_, release), count)| (release.as_deref(), *count))
+    }
+
+    /// Sums the votes for a system. `Debian` and `RedHat` without a release usually mean the family, so they count less.
     fn of_name(&self, system: &System) -> usize {
         let mut sum = 0;
-        for ((_, release), count) in self.of_systems.iter().filter(|vote| vote.0.0 == system.name) {
+        for (release, count) in self.of_releases(system) {
             let is_vague = release.is_none() && system.name == system.family();
-            sum += if is_vague { *count } else { 3 * count };
+            sum += if is_vague { count } else { 3 * count };
         }
         sum
     }
 
     /// Old releases linger in code, so this takes the newest that has a third of the best one's votes.
-    fn with_likely_release(&self, system: System) -> System {
-        let own = self.of_systems.iter().filter(|vote| vote.0.0 == system.name);
-        let releases: Vec<_> = own.filter_map(|(it, n)| Some((it.1.as_deref()?, *n))).collect();
-        let most = releases.iter().map(|counted| counted.1).max().unwrap_or_default();
+    fn with_likely_release(&self, system: &System) -> System {
+        let votes = self.of_releases(system);
+        let releases: Vec<_> = votes.filter_map(|(name, count)| Some((name?, count))).collect();
+        let most = releases.iter().map(|(_, count)| *count).max().unwrap_or_default();
         let common = releases.into_iter().filter(|(_, count)| 3 * count >= most);
         let major = |release: &&str| release.split('.').next()?.parse::<u32>().ok();
-        system.with_release(common.map(|counted| counted.0).max_by_key(major))
+        system.clone().with_release(common.map(|(release, _)| release).max_by_key(major))
     }
 }
