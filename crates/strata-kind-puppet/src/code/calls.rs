@@ -4,6 +4,7 @@
 //! [`Wildcard`] of the pieces `web::` and `::port`, and is only tried for the keys of the module `web`.
 
 use std::collections::BTreeMap;
+use std::iter::repeat;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
@@ -53,12 +54,18 @@ impl Calls {
 
     /// Lists the calls that read a root key, or may do so.
     pub(crate) fn of<'c>(&'c self, key: &str) -> impl Iterator<Item = (&'c Lookup, Precision)> {
-        let exact = self.exact.get(key).map(|calls| (calls, Precision::Exact));
+        let exact = self.exact.get(key).into_iter().flatten().map(|call| (call, Precision::Exact));
         let modules = key.split_once("::").map(|(module, _)| module).into_iter().chain([""]);
-        let computed = modules.filter_map(|module| self.computed.get(module)).flatten();
-        let matching = computed.filter(move |(pattern, _)| pattern.matches(key));
-        let lists = exact.into_iter().chain(matching.map(|(it, calls)| (calls, it.precision())));
-        lists.flat_map(|(calls, precision)| calls.iter().map(move |call| (call, precision)))
+        let patterns = modules.filter_map(|module| self.computed.get(module)).flatten();
+        let matching = patterns.filter(move |(pattern, _)| pattern.matches(key));
+        exact.chain(
+            matching.flat_map(|(pattern, calls)| calls.iter().zip(repeat(pattern.precision()))),
+        )
+    }
+
+    /// Whether some call reads exactly this root key.
+    pub(crate) fn spell_out(&self, key: &str) -> bool {
+        self.exact.contains_key(key)
     }
 
     /// Lists the keys that calls spell out and that start with a prefix.
@@ -74,8 +81,10 @@ impl Calls {
     }
 }
 
-/// The wrappers of simplib count where they are called. Other functions count in their bodies,
-/// because some, such as `dns::lookup`, read no data at all.
+/// Whether a call with a wholly computed key belongs to a wrapper of `lookup`, and so says nothing by itself.
+///
+/// simplib's wrappers are indexed where they are called, so the calls in their bodies are skipped. For other
+/// functions it is the reverse, because some, such as `dns::lookup`, read no data at all.
 fn is_counted_elsewhere(file: &CodeFile, call: &Lookup) -> bool {
     let is_body = |name| file.place.path.ends_with(name);
     is_body("/simplib/lookup.rb")

@@ -1,4 +1,6 @@
-//! Guesses from the text of code what its signatures cannot tell.
+//! Guesses from the plain text of code which keys, variables, types and files it names.
+//!
+//! This stands in for a parse where a file has a syntax error, and tells cheaply which files are worth parsing.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -33,6 +35,7 @@ pub(super) struct Unparsed {
     pub variables: BTreeSet<String>,
     /// Whether not even its text is known.
     pub is_unreadable: bool,
+    /// The keys that its calls spell out in part, such as `"web::${name}"`.
     computed: BTreeSet<Wildcard>,
 }
 
@@ -58,13 +61,14 @@ impl Unparsed {
         clues
     }
 
+    /// Whether the file may look up a key by its name.
     pub(super) fn may_name(&self, key: &str) -> bool {
         words(key).all(|word| self.words.contains(word))
             || self.computed.iter().any(|pattern| pattern.matches(key))
     }
 }
 
-/// Lists the word after each `$`, also as a variable of the first class that follows `inherits`.
+/// Lists the word after each `$`. After `inherits base`, `$port` also gives `base::port`.
 fn variables(text: &str) -> BTreeSet<String> {
     let code = text.lines().filter(|line| !line.trim_start().starts_with('#'));
     let parent = code.flat_map(words).skip_while(|word| *word != "inherits").nth(1);

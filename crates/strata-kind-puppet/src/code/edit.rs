@@ -1,4 +1,4 @@
-//! Follows an edit of one file of code, at a cost that hardly depends on the size of the site.
+//! Updates the index of the code when an editor changes one file, at a cost that hardly depends on the size of the site.
 //!
 //! The indexes are made of the [`Interface`] of each file. If an edit keeps that, as a keystroke inside a resource does,
 //! they all stay. Otherwise they are all made again, from the files that are parsed already.
@@ -11,16 +11,17 @@ use strata_puppet::{Definition, Language};
 
 use super::calls::Calls;
 use super::clues::{defined_types, loaded_files};
-use super::file::lossy;
+use super::file::{lossy, read_lossy};
 use super::layout::Place;
 use super::modules::Declared;
 use super::{Code, CodeFile, LazyCode, Variables, unparsed_among};
 
 /// A change to the content of one file.
 pub(crate) struct CodeEdit {
-    /// Its positions among the files. Symbolic links give it several.
+    /// The positions of the file in [`Code::files`]. Symbolic links give it several.
     positions: Vec<usize>,
-    /// Whether it is a class, a defined type, a plan or a template, with no type alias in either version.
+    /// Whether the file is a class, a defined type, a plan or a template, with no type alias in either version.
+    /// Such an edit leaves the main manifest, the functions and the types as they are.
     pub(super) is_contained: bool,
 }
 
@@ -35,7 +36,9 @@ impl CodeEdit {
 }
 
 impl LazyCode {
-    /// `files` have the new version. Returns `None` if the code must be read again as a whole.
+    /// Classifies an edit of the file with this identity. `files` have the new version.
+    ///
+    /// Returns `None` if the code must be read again as a whole.
     pub(crate) fn edit(&self, identity: &str, files: &dyn Files) -> Option<CodeEdit> {
         let code = self.if_read()?;
         let positions = code.positions_of(identity, files);
@@ -46,7 +49,7 @@ impl LazyCode {
                 return None;
             }
             let old = lossy(self.file(path, u64::MAX).ok()??.bytes());
-            let new = lossy(&files.read(path, u64::MAX).ok()??);
+            let new = read_lossy(files, path)?;
             if loaded_files(&old) != loaded_files(&new) {
                 return None;
             }
@@ -101,6 +104,7 @@ impl Code {
         (0..self.files.len()).filter(|at| is_same(&self.files[*at])).collect()
     }
 
+    /// Parses the edited file again, and keeps the indexes that the edit cannot affect.
     pub(super) fn after_edit(&self, edit: &CodeEdit, lazy: &LazyCode) -> Self {
         let mut files = self.files.clone();
         for at in &edit.positions {
@@ -108,8 +112,8 @@ impl Code {
         }
         let edited = || edit.positions.iter().map(|at| [&*self.files[*at], &*files[*at]]);
         let loaded_files = Arc::clone(&self.loaded_files);
-        if !edit.is_contained || edited().any(|[old, new]| Interface::of(old) != Interface::of(new))
-        {
+        let keeps_interface = |[old, new]: [&CodeFile; 2]| Interface::of(old) == Interface::of(new);
+        if !(edit.is_contained && edited().all(keeps_interface)) {
             return Self { loaded_files, ..Self::of(files, self.errors.clone(), lazy) };
         }
         // The entries of the calls have locations, which any edit moves.
@@ -145,14 +149,12 @@ impl<'f> Interface<'f> {
     fn of(file: &'f CodeFile) -> Self {
         let names =
             |all: &'f [Definition]| all.iter().map(|definition| definition.name.as_str()).collect();
-        let mut variables = Variables::default();
-        variables.add(file);
         Self {
             classes: names(&file.found.classes),
             defined_types: names(&file.found.defined_types),
             modules: file.found.modules.iter().collect(),
-            variables,
-            declared: Declared::of_file(file),
+            variables: Variables::of([file]),
+            declared: Declared::of([file]),
         }
     }
 }

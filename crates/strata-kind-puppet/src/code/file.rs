@@ -1,9 +1,10 @@
-//! One file of code, at its place in an environment.
+//! Reads one file of code for the index: its definitions, calls and declarations, or else the clues in its text.
 
 use std::borrow::Cow;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_files::Files;
 use strata_puppet::{Language, ParsedFile, Signatures};
 use strata_site::model::source::{io_error, located};
 
@@ -11,34 +12,23 @@ use super::LazyCode;
 use super::clues::Unparsed;
 use super::layout::Place;
 
+#[derive(Default)]
 pub(crate) struct CodeFile {
     pub place: Place,
-    /// With the names that the file determines filled in. After a syntax error, it has only definitions.
+    /// What the file defines, calls and declares. After a syntax error, it has only the definitions.
     pub found: Arc<Signatures>,
     pub errors: Vec<Diagnostic>,
-    /// In bytes. It is 0 if the file was not wanted.
+    /// The length in bytes. It is 0 if [`Self::read_if`] has skipped the file.
     pub(super) size: usize,
     /// `None` if the file was not read, or is Puppet code with an error.
     pub source: Option<Arc<SourceFile>>,
+    /// What the text suggests, if the file could not be parsed.
     pub(super) unparsed: Option<Unparsed>,
     /// Top-scope variables that the file may set besides its assignments.
     pub(super) variables: Vec<String>,
 }
 
 impl CodeFile {
-    /// Stands for a file whose content does not matter.
-    fn empty(place: &Place) -> Self {
-        Self {
-            place: place.clone(),
-            found: Arc::default(),
-            errors: Vec::new(),
-            size: 0,
-            source: None,
-            unparsed: None,
-            variables: Vec::new(),
-        }
-    }
-
     pub(super) fn read(code: &LazyCode, place: &Place) -> Self {
         Self::read_if(code, place, |_| true)
     }
@@ -49,7 +39,7 @@ impl CodeFile {
         place: &Place,
         is_wanted: impl Fn(&str) -> bool,
     ) -> Self {
-        let mut file = Self::empty(place);
+        let mut file = Self { place: place.clone(), ..Self::default() };
         match code.file(&place.path, u64::MAX) {
             Ok(Some(parsed)) if is_wanted(&legible(&parsed)) => file.parse(code, &parsed),
             Ok(_) => {}
@@ -120,17 +110,21 @@ impl CodeFile {
     }
 }
 
-/// Decodes what it can, by the byte order mark. Puppet refuses such code, but its words still count as uses.
+/// Decodes UTF-8 or UTF-16, and drops invalid bytes. Puppet may refuse such code, but its words still count as uses.
 pub(super) fn lossy(bytes: &[u8]) -> String {
     encoding_rs::UTF_8.decode(bytes).0.replace(char::REPLACEMENT_CHARACTER, "")
 }
 
-/// Returns the text to search for words.
+/// Reads a file as [`lossy`] text. Returns `None` if it is missing or unreadable.
+pub(super) fn read_lossy(files: &dyn Files, path: &str) -> Option<String> {
+    Some(lossy(&files.read(path, u64::MAX).ok()??))
+}
+
+/// Returns the text to search for words. That is the parser's text, unless decoding gives another, as for UTF-16.
 fn legible(file: &ParsedFile) -> Cow<'_, str> {
-    match encoding_rs::Encoding::for_bom(file.bytes()) {
-        Some(_) => lossy(file.bytes()).into(),
-        None => file.text().into(),
-    }
+    let is_as_parsed = file.bytes().first().is_some_and(u8::is_ascii)
+        || encoding_rs::UTF_8.decode(file.bytes()).0 == file.text();
+    if is_as_parsed { file.text().into() } else { lossy(file.bytes()).into() }
 }
 
 fn register(code: &LazyCode, path: &str, text: &str) -> Arc<SourceFile> {

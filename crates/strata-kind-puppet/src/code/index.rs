@@ -78,11 +78,8 @@ impl<'s> CodeIndex<'s> {
     pub fn main_files_with(self, word: &str) -> Vec<&'s str> {
         let has_word = |path: &&str| self.read(path).is_some_and(|file| file.text().contains(word));
         let places = self.site.code.layout().environment.places.iter();
-        places
-            .filter(|place| place.is_main_manifest())
-            .map(|place| &*place.path)
-            .filter(has_word)
-            .collect()
+        let main = places.filter(|place| place.is_main_manifest());
+        main.map(|place| &*place.path).filter(has_word).collect()
     }
 
     /// Lists the files that may define a name, the likeliest first.
@@ -127,13 +124,11 @@ impl<'s> CodeIndex<'s> {
     /// Returns the type of a key's parameter as written, or else that of a call that looks it up.
     pub fn type_of(self, key: &str) -> Option<&'s str> {
         let code = self.site.code.read();
-        let of_call = || {
-            let mut calls = code.lookups(key).into_iter().map(|(call, _)| call);
-            calls.find_map(|call| call.ty.as_ref().filter(|_| call.key.as_literal() == Some(key)))
-        };
-        Some(
-            &code.parameter(key).and_then(|parameter| parameter.ty.as_ref()).or_else(of_call)?.text,
-        )
+        if let Some(ty) = code.type_of_parameter(key) {
+            return Some(&ty.text);
+        }
+        let mut calls = code.calls.of(key).filter(|(call, _)| call.key.as_literal() == Some(key));
+        calls.find_map(|(call, _)| Some(call.ty.as_ref()?.text.as_str()))
     }
 
     /// Lists the members of the `Enum`s in a type and its aliases.
@@ -178,11 +173,7 @@ impl<'s> CodeIndex<'s> {
         let mut all = Vec::new();
         for file in &self.site.hierarchy.files {
             let tokens = file.tokens.iter().flat_map(|tokens| &tokens.keys);
-            all.extend(
-                tokens
-                    .filter(|reference| reference.name.root() == key)
-                    .map(|reference| reference.span),
-            );
+            all.extend(tokens.filter(|token| token.name.root() == key).map(|token| token.span));
             let options = file.options.iter().filter(|entry| entry.exact_key() == Some(key));
             all.extend(options.map(|entry| span(entry.written().key_origin)));
         }
@@ -215,7 +206,7 @@ impl<'s> CodeIndex<'s> {
         }
     }
 
-    /// Whether the code that sets such a variable may have a declared secret.
+    /// Whether the variable `key`, with its type and the code that sets it, may have a declared secret.
     pub fn declares_secret(self, key: &str, ty: &str, code: &str) -> bool {
         let all = &self.site.code;
         code != "undef"

@@ -1,4 +1,6 @@
-//! Finds the files of code ("Module structure" and "Main manifest directory" in Puppet's manual).
+//! Finds the modules of an environment and their files of code, without parsing any.
+//!
+//! See "Module structure" and "Main manifest directory" in Puppet's manual.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
@@ -14,7 +16,7 @@ use strata_puppet::{Language, loading};
 use strata_site::model::parallel;
 use strata_site::model::source::io_error;
 
-use super::file::lossy;
+use super::file::{lossy, read_lossy};
 use super::modules::{Modules, is_module_name};
 use super::sensitive::Declarations;
 use super::settings;
@@ -34,9 +36,11 @@ const DIRECTORIES: [&str; 8] = [
 /// The modules that hold a site's own code, wherever they come from.
 const ROLES_AND_PROFILES: [&str; 4] = ["profile", "profiles", "role", "roles"];
 
+/// Where the code of one environment is.
 pub(crate) struct Layout {
     /// The files outside modules, and the errors in finding the modules.
     pub(super) environment: Listing,
+    /// The directory of each module.
     pub(super) roots: Vec<Module>,
     pub(super) modules: Modules,
 }
@@ -53,6 +57,7 @@ pub(super) struct Module {
     /// Where the Puppetfile takes it from.
     source: Option<Source>,
     listing: OnceLock<Listing>,
+    /// The keys that this module makes `Sensitive`, if it was searched alone.
     pub declarations: OnceLock<Declarations>,
 }
 
@@ -64,11 +69,13 @@ pub(crate) struct Place {
     pub directory: &'static str,
     /// The name that Puppet loads the file by, such as `web::vhost`. `None` outside modules.
     pub name: Option<String>,
+    /// Whether it is in a module that is fetched, or lies outside the environment.
     pub is_external: bool,
     /// `None` if the name does not tell, as with `templates/motd`.
     pub language: Option<Language>,
 }
 
+/// Walks directories, and collects the files and errors that it meets.
 struct Finder<'a> {
     files: &'a dyn Files,
     listing: Listing,
@@ -137,7 +144,7 @@ impl Module {
         path.strip_prefix(&self.root.path).is_some_and(|rest| rest.starts_with('/'))
     }
 
-    /// Whether it is a release for any site. A module from git may be the site's own.
+    /// Whether it is a *library*: a release that was written for any site. A module from git may be the site's own.
     pub(super) fn is_library(&self, files: &dyn Files) -> bool {
         let has = |name| files.exists(&format!("{}/{name}", self.root.path));
         match &self.source {
@@ -249,9 +256,7 @@ impl<'a> Finder<'a> {
         let mut fetched: HashSet<_> =
             listed.iter().filter(|name| !is_local(name)).cloned().collect();
         if self.own_module(root).is_some() {
-            let read =
-                |name: &str| Some(lossy(&self.files.read(&join(root, name), u64::MAX).ok()??));
-            fetched.extend(Dependencies::find(read).unwrap_or_default().names().map(str::to_owned));
+            fetched.extend(needed_by_module(self.files, root).names().map(str::to_owned));
         }
         let real_root = tidy(self.files.identity(root));
         let mut found = BTreeMap::new();
@@ -275,7 +280,7 @@ impl<'a> Finder<'a> {
                 found.entry(name).or_insert(installed);
             }
         }
-        self.modules.expect(listed.iter().chain(found.keys()));
+        self.modules.expected.extend(listed.iter().chain(found.keys()).cloned());
         found.into_values().flatten().collect()
     }
 
@@ -298,7 +303,7 @@ impl<'a> Finder<'a> {
         let Some(base) = bases.into_iter().find(has_roles) else { return Vec::new() };
         let found: Vec<_> =
             self.list(&base).iter().flatten().filter_map(|name| find(&base, name)).collect();
-        self.modules.expect(found.iter().filter_map(|root| root.name.as_ref()));
+        self.modules.expected.extend(found.iter().filter_map(|root| root.name.clone()));
         self.modules.overlooked = Some(base);
         found
     }
@@ -308,7 +313,7 @@ impl<'a> Finder<'a> {
         Some(Place { path: root.to_owned(), name: Some(name), ..Place::default() })
     }
 
-    /// `named` is the main manifest that the user has named.
+    /// Lists the environment's code outside modules. `named` is the main manifest that the user has named, if any.
     fn environment(&mut self, root: &str, named: Option<&str>) {
         let text = self.text(&join(root, "environment.conf"));
         let manifest = settings::manifest(&text).filter(|_| named.is_none());
@@ -322,17 +327,12 @@ impl<'a> Finder<'a> {
                 self.listing.errors.push(error.hint("check `manifest` in environment.conf"));
             }
             // `puppet apply` may get any manifest at the top, so the keys that those read are in use.
-            let entries = self.list(root).unwrap_or_default();
-            for file in entries
-                .iter()
-                .filter(|name| name.rsplit_once('.').is_some_and(|parts| parts.1 == "pp"))
-            {
-                let language = Some(Language::Manifest);
-                self.listing.places.push(Place {
-                    path: join(root, file),
-                    language,
-                    ..main.clone()
-                });
+            for name in self.list(root).unwrap_or_default() {
+                if name.rsplit_once('.').is_some_and(|(_, extension)| extension == "pp") {
+                    let path = join(root, name);
+                    let language = Some(Language::Manifest);
+                    self.listing.places.push(Place { path, language, ..main.clone() });
+                }
             }
         } else if self.list(&main.path).is_some() {
             self.walk(main);
@@ -366,7 +366,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// A template may have any name, and often has that of the dot file that it makes.
+    /// Lists a directory of code. In `templates`, hidden files count, as a template is often named like the dot file it makes.
     fn list_code(&mut self, place: &Place) -> Option<Vec<String>> {
         if place.directory != "templates" {
             return self.list(&place.path);
@@ -375,10 +375,8 @@ impl<'a> Finder<'a> {
         // These belong to editors, to macOS and to version control.
         let is_foreign = |name: &str| {
             name.ends_with(['~', '#'])
-                || name.starts_with(".#")
-                || name.starts_with("._")
-                || name == ".git"
-                || name == ".svn"
+                || [".#", "._"].iter().any(|start| name.starts_with(start))
+                || matches!(name, ".git" | ".svn")
         };
         entries.retain(|name| !is_foreign(name));
         Some(entries)
@@ -418,7 +416,12 @@ pub(crate) fn own_module(files: &dyn Files, root: &str) -> Option<String> {
     if has("manifests/site.pp") && !has("manifests/init.pp") {
         return None;
     }
-    settings::module_name(&lossy(&files.read(&join(root, "metadata.json"), u64::MAX).ok()??))
+    settings::module_name(&read_lossy(files, &join(root, "metadata.json"))?)
+}
+
+/// Reads which other modules a repository that is a module depends on.
+pub(super) fn needed_by_module(files: &dyn Files, root: &str) -> Dependencies {
+    Dependencies::find(|name: &str| read_lossy(files, &join(root, name))).unwrap_or_default()
 }
 
 /// Lists the directory of each module in the module path, by its name.
@@ -471,7 +474,7 @@ pub(crate) fn main_manifest_path(tree: &Tree, root: &str) -> String {
     }
 }
 
-/// Shows that most modules are installed, at a fraction of the cost of a listing.
+/// Whether a module has manifests. That proves it installed, at a fraction of the cost of listing its directory.
 pub(super) fn has_manifests(files: &dyn Files, module: &str) -> bool {
     files.exists(&format!("{module}/manifests"))
 }

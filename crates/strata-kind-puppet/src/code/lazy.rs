@@ -1,4 +1,5 @@
-//! The indexes over the parsed code of one environment. Each is made on first use.
+//! [`LazyCode`]: a site's handle on its Puppet code. It finds the files, indexes them and prepares the evaluator,
+//! each on first use. It dereferences to the index, [`Code`], so the first such use parses all files.
 
 use std::collections::BTreeSet;
 use std::ops::Deref;
@@ -30,19 +31,25 @@ struct Shared {
     sensitive_types: Arc<SensitiveTypes>,
 }
 
-impl LazyCode {
-    pub(crate) fn new(tree: &Tree, parsed: Arc<ParsedFiles>) -> Self {
+impl Shared {
+    fn new(tree: &Tree, files: Arc<dyn Files>, parsed: Arc<ParsedFiles>) -> Self {
         // The code outlives the versions of the data, and must not keep them.
         let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
-        let shared = Shared {
-            tree: tree.reopened(tree.shared_files(), empty_store),
+        Self {
+            tree: tree.reopened(files, empty_store),
             parsed,
             layout: Arc::default(),
             code: OnceLock::new(),
             environment: OnceLock::new(),
             sensitive_types: Arc::default(),
-        };
-        Self { shared: Arc::new(shared), sensitive_keys: Arc::default() }
+        }
+    }
+}
+
+impl LazyCode {
+    pub(crate) fn new(tree: &Tree, parsed: Arc<ParsedFiles>) -> Self {
+        let shared = Arc::new(Shared::new(tree, tree.shared_files(), parsed));
+        Self { shared, sensitive_keys: Arc::default() }
     }
 
     /// Returns the code that is [attached](Self::attach_to) to a tree, or else starts from nothing.
@@ -58,7 +65,8 @@ impl LazyCode {
         tree.with_attachment(Arc::new(self.clone()))
     }
 
-    /// Returns the same code, where only these modules, the environment and a key's own module make it a secret.
+    /// Returns the same code, but with a narrower search for secrets: only these modules, the environment and a key's
+    /// own module can make a key secret.
     pub(crate) fn with_secrets_of(&self, modules: BTreeSet<String>) -> Self {
         let sensitive_keys = Arc::new(SensitiveKeys::among(modules));
         Self { shared: Arc::clone(&self.shared), sensitive_keys }
@@ -72,15 +80,8 @@ impl LazyCode {
         parsed: Arc<ParsedFiles>,
     ) -> Self {
         let old = &*self.shared;
-        let empty_store = Arc::new(Store::new(Arc::clone(old.tree.sources())));
-        let mut shared = Shared {
-            tree: old.tree.reopened(Arc::clone(files), empty_store),
-            parsed,
-            layout: Arc::clone(&old.layout),
-            code: OnceLock::new(),
-            environment: OnceLock::new(),
-            sensitive_types: Arc::default(),
-        };
+        let mut shared = Shared::new(&old.tree, Arc::clone(files), parsed);
+        shared.layout = Arc::clone(&old.layout);
         let mut sensitive_keys = SensitiveKeys::default();
         if edit.is_contained {
             shared.sensitive_types = Arc::clone(&old.sensitive_types);
@@ -135,11 +136,11 @@ impl LazyCode {
         names
     }
 
-    /// Lists the start and the variable of each class name such as `"role::${role}"` in the main manifest.
+    /// Lists the computed class names in the main manifest. `"role::${role}"` gives `("role::", "role")`.
     pub(crate) fn computed_classes(&self) -> Vec<(String, String)> {
         let mut all = Vec::new();
         for file in self.read().files.iter().filter(|file| file.place.is_main_manifest()) {
-            // The index has the errors. Its own signatures no longer name the variables.
+            // Errors are skipped, as the index reports them. The index has lost the variables' names, so this asks the file.
             let Ok(Some(parsed)) = self.file(&file.place.path, u64::MAX) else { continue };
             let Ok(written) = parsed.signatures(Language::Manifest) else { continue };
             for declaration in &written.declarations {

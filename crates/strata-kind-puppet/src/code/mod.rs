@@ -1,4 +1,6 @@
-//! The Puppet code of a site, indexed by name.
+//! The Puppet code of a site, indexed by name. Lint, diffs and editors ask it what the code defines, sets and looks up.
+//!
+//! It runs no code. A file with a syntax error counts through the words in its text, as the `may_…` methods show.
 
 mod calls;
 mod clues;
@@ -23,7 +25,7 @@ use std::sync::{Arc, OnceLock};
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::types::Aliases;
-use strata_puppet::{Assignment, Definition, Lookup, Merge, Owner, Parameter};
+use strata_puppet::{Assignment, Definition, Excerpt, Lookup, Merge, Owner, Parameter};
 use strata_value::{Key, Value};
 
 use calls::Calls;
@@ -93,7 +95,7 @@ impl Code {
             calls: Calls::new(&files).into(),
             unparsed: unparsed_among(&files),
             modules: lazy.layout().modules.with_code(&files).into(),
-            variables: Variables::of(&files).into(),
+            variables: Variables::of(files.iter().map(|file| &**file)).into(),
             errors,
             files,
             ..Self::default()
@@ -133,6 +135,11 @@ impl Code {
         self.class(class)?.parameters.iter().find(|parameter| parameter.name == name)
     }
 
+    /// The type of that parameter, as written.
+    pub(crate) fn type_of_parameter(&self, key: &str) -> Option<&Excerpt> {
+        self.parameter(key)?.ty.as_ref()
+    }
+
     /// The calls that read a root key or may do so, each with whether it names the key exactly.
     pub(crate) fn lookups(&self, key: &str) -> Vec<(&Lookup, bool)> {
         let calls = self.calls.of(key);
@@ -144,11 +151,10 @@ impl Code {
     /// A call that computes a part of the key counts only if none spells it out. `first` counts only if no call merges.
     pub(crate) fn merge_of(&self, key: Key) -> Option<(&Lookup, &Value)> {
         let calls: Vec<_> = self.calls.of(key.as_str()?).collect();
-        let best = calls
-            .iter()
-            .map(|(_, precision)| *precision)
-            .min()
-            .filter(|precision| *precision != Precision::Nothing)?;
+        let best = calls.iter().map(|(_, precision)| *precision).min()?;
+        if best == Precision::Nothing {
+            return None;
+        }
         let merges = calls.into_iter().filter_map(|(call, precision)| match &call.merge {
             Merge::Literal(merge) if precision == best => Some((call, merge)),
             _ => None,
@@ -178,11 +184,11 @@ impl Code {
         }
         let Some((class, name)) = key.rsplit_once("::") else { return false };
         match self.classes.get(class) {
-            // A syntax error may have cost it this parameter.
-            Some(&(file, _)) => self.files[file]
-                .unparsed
-                .as_ref()
-                .is_some_and(|unparsed| unparsed.words.contains(name)),
+            Some(&(file, _)) => {
+                // A syntax error may have cost the class this parameter.
+                let clues = self.files[file].unparsed.as_ref();
+                clues.is_some_and(|clues| clues.words.contains(name))
+            }
             None => self.may_hide_class(class),
         }
     }
@@ -244,6 +250,7 @@ impl Code {
         self.unparsed.iter().filter_map(|id| self.files[*id].unparsed.as_ref())
     }
 
+    /// Indexes the classes, defined types and aliases. If two files define a name, the one that Puppet loads wins.
     fn index_definitions(&mut self) {
         let files = &self.files;
         let [mut classes, mut defined_types] = [BTreeMap::new(), BTreeMap::new()];
@@ -286,7 +293,7 @@ impl Code {
 }
 
 impl Variables {
-    fn of(files: &[Arc<CodeFile>]) -> Self {
+    fn of<'f>(files: impl IntoIterator<Item = &'f CodeFile>) -> Self {
         let mut all = Self::default();
         for file in files {
             all.add(file);
@@ -308,7 +315,7 @@ impl Variables {
                 add(&mut self.of_nodes, name);
             }
         }
-        // Tokens see the scope of the call.
+        // A token such as `%{port}` sees the variables of the class that looks up its key.
         if !file.found.lookups.is_empty() {
             let definitions = file.found.classes.iter().chain(&file.found.defined_types);
             for parameter in definitions.flat_map(|definition| &definition.parameters) {

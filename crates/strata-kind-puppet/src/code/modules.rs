@@ -1,4 +1,6 @@
-//! Which modules a site has, and which it needs.
+//! Tells which modules a site has installed, which it needs but lacks, and which are other people's.
+//!
+//! A missing module may have data, options and readers for any key, so lint and diffs ask before they judge one.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -29,6 +31,7 @@ pub(crate) struct Modules {
     pub are_computed: bool,
     /// The modules that any code refers to in any way.
     mentioned: HashSet<String>,
+    /// The directories of the modules that are maintained outside the repository.
     external: HashSet<PathBuf>,
 }
 
@@ -44,11 +47,7 @@ pub(super) struct Declared {
 }
 
 impl Declared {
-    pub(super) fn of_file(file: &CodeFile) -> Self {
-        Self::new([file])
-    }
-
-    fn new<'f>(files: impl IntoIterator<Item = &'f CodeFile>) -> Self {
+    pub(super) fn of<'f>(files: impl IntoIterator<Item = &'f CodeFile>) -> Self {
         let mut declared = Self::default();
         declared.keys.insert(CLASSES.to_owned());
         for file in files {
@@ -56,10 +55,8 @@ impl Declared {
                 declared.keys.extend(call.key.as_literal().map(str::to_owned));
             }
             if !file.place.is_external {
-                let declarations = file.found.declarations.iter();
-                declared
-                    .classes
-                    .extend(declarations.map(|declaration| declaration.class.to_string()));
+                let classes = file.found.declarations.iter().map(|declaration| &declaration.class);
+                declared.classes.extend(classes.map(ToString::to_string));
             }
         }
         declared.modules = declared.classes.iter().map(|class| module_of(class)).collect();
@@ -79,15 +76,11 @@ impl Code {
     }
 
     fn declared(&self) -> &Declared {
-        self.declared.get_or_init(|| Declared::new(self.files.iter().map(|file| &**file)))
+        self.declared.get_or_init(|| Declared::of(self.files.iter().map(|file| &**file)))
     }
 }
 
 impl Modules {
-    pub(super) fn expect<'a>(&mut self, names: impl Iterator<Item = &'a String>) {
-        self.expected.extend(names.cloned());
-    }
-
     pub(super) fn install(&mut self, modules: Vec<Place>) {
         for module in modules {
             if module.is_external {
@@ -97,6 +90,7 @@ impl Modules {
         }
     }
 
+    /// Returns a copy that also knows the modules that some files mention or define.
     pub(super) fn with_code(&self, files: &[Arc<CodeFile>]) -> Self {
         let mut all = self.clone();
         for CodeFile { place, found, .. } in files.iter().map(|file| &**file) {
@@ -196,7 +190,7 @@ pub(crate) fn class_names(value: &Value) -> Vec<(String, Origin)> {
     }
 }
 
-/// See "Modules" in Puppet's "Reserved words and acceptable names".
+/// Whether a module may have this name. See "Modules" in Puppet's "Reserved words and acceptable names".
 pub(crate) fn is_module_name(name: &str) -> bool {
     name.starts_with(|c: char| c.is_ascii_lowercase())
         && name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'))

@@ -1,4 +1,4 @@
-//! Which modules the catalog of a single host needs, to tell its secrets.
+//! Chooses the modules to search for secrets when only the catalog of one host is wanted.
 //!
 //! Any code can make any key a secret: `profile::db` may wrap a key that `profile::web` uses as it is.
 //! But to read all modules takes many times longer than one catalog. So a first evaluation shows what
@@ -58,7 +58,7 @@ impl Site {
 
     /// Lists the modules of the keys that may share a value with another key.
     ///
-    /// The `lookup_options` of such a module can make a secret whose copy a host reads.
+    /// A token or a YAML alias copies a value. If the options of such a module make the original secret, so is the copy.
     pub(crate) fn modules_of_shared_values(&self) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         for file in &self.hierarchy.files {
@@ -68,12 +68,8 @@ impl Site {
                 if key.contains("::") && (may_copy || !tokens.is_empty()) {
                     names.insert(module_of(key).to_owned());
                 }
-                names.extend(
-                    tokens
-                        .iter()
-                        .filter_map(|reference| reference.name.module())
-                        .map(str::to_owned),
-                );
+                let modules = tokens.iter().filter_map(|token| token.name.module());
+                names.extend(modules.map(str::to_owned));
             }
         }
         names

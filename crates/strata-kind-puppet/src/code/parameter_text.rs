@@ -8,13 +8,12 @@
 //! class web (Integer $port, String $user) { }
 //! ```
 
-/// `before` is the file up to the keyword `class`. The lines of the text are joined.
+/// Returns the description of the parameter `name`, on one line. `before` is the file up to the keyword `class`.
 pub(crate) fn parameter_text(before: &str, name: &str) -> Option<String> {
     let lines = comment_lines(before);
-    let (start, first) = lines
-        .iter()
-        .enumerate()
-        .find_map(|(at, line)| Some((at, after_tag(line.trim(), name)?)))?;
+    let mut numbered = lines.iter().enumerate();
+    let (start, first) =
+        numbered.find_map(|(at, line)| Some((at, after_tag(line.trim(), name)?)))?;
     let indent = |line: &str| line.len() - line.trim_start().len();
     let is_continued = |line: &&&str| line.trim().is_empty() || indent(line) > indent(lines[start]);
     let rest = lines[start + 1..].iter().take_while(is_continued);
@@ -23,7 +22,7 @@ pub(crate) fn parameter_text(before: &str, name: &str) -> Option<String> {
     if words.is_empty() { None } else { Some(words.join(" ")) }
 }
 
-/// Returns the summary of that comment, or else its first paragraph. Headings are left out.
+/// Returns the `@summary` of the comment that ends `before`, or else its first paragraph. Headings are left out.
 pub(crate) fn summary(before: &str) -> Option<String> {
     let mut lines: Vec<_> = comment_lines(before).into_iter().map(str::trim).collect();
     if let Some(at) = lines.iter().position(|line| line.starts_with("@summary")) {
@@ -62,6 +61,7 @@ fn after_tag<'l>(line: &'l str, name: &str) -> Option<&'l str> {
     is_whole_name.then(|| after_type(rest.trim_start()))
 }
 
+/// Skips a leading type in brackets, such as `[Array[String]]`.
 fn after_type(text: &str) -> &str {
     let mut depth = 0;
     for (at, character) in text.char_indices() {

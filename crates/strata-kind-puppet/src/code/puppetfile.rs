@@ -1,4 +1,4 @@
-//! What the Puppetfile of a tree says about its modules.
+//! Reads the Puppetfile of a tree: the modules that it lists, those that are missing, and for a diff its changed lines.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ pub(crate) use strata_site::diff::gaps::INSTALL;
 use strata_site::diff::listed;
 
 use super::file::lossy;
-use super::layout::{has_manifests, join, own_module};
+use super::layout::{has_manifests, join, needed_by_module, own_module};
 
 /// Returns the path of a tree's Puppetfile, and its content if it is readable.
 pub(crate) fn read(tree: &Tree) -> (String, Dependencies) {
@@ -74,6 +74,7 @@ pub(crate) fn changed_lines(trees: OldAndNew<&Tree>, compared: &[String]) -> Vec
             lines.push(format!("{path}:{} ({name})", module.line));
         }
     }
+    // A flaw is a line that r10k may refuse. An unread statement is one that Strata does not understand.
     for flaw in unmatched(&new.flaws, &old.flaws, |flaw| &flaw.identity) {
         lines.push(format!("{path}:{} ({})", flaw.line, flaw.reason));
     }
@@ -87,11 +88,11 @@ pub(crate) fn changed_lines(trees: OldAndNew<&Tree>, compared: &[String]) -> Vec
         }
     }
     if lines.is_empty() {
-        if let Some(flaw) = unmatched(&old.flaws, &new.flaws, |flaw| &flaw.identity).first() {
+        let repaired = unmatched(&old.flaws, &new.flaws, |flaw| &flaw.identity);
+        let removed = unmatched(&old.unread, &new.unread, |statement| &statement.identity);
+        if let Some(flaw) = repaired.first() {
             lines.push(format!("{path} (line {} repaired)", flaw.line));
-        } else if let Some(gone) =
-            unmatched(&old.unread, &new.unread, |statement| &statement.identity).first()
-        {
+        } else if let Some(gone) = removed.first() {
             lines.push(format!("{path} (line {} removed)", gone.line));
         }
     }
@@ -129,12 +130,11 @@ pub fn missing_modules(tree: &Tree) -> BTreeSet<String> {
     modules(tree).into_iter().filter(|name| !is_installed(name)).collect()
 }
 
+/// Lists the modules that a tree needs: by its Puppetfile, or by its dependencies if it is a module itself.
 pub(crate) fn modules(tree: &Tree) -> BTreeSet<String> {
     let root = tree.layout().environment_directory(tree.files());
     let listed = if own_module(tree.files(), &root).is_some() {
-        let read =
-            |name: &str| Some(lossy(&tree.files().read(&join(&root, name), u64::MAX).ok()??));
-        Dependencies::find(read).unwrap_or_default()
+        needed_by_module(tree.files(), &root)
     } else {
         read(tree).1
     };

@@ -8,8 +8,11 @@
 //! class db::config { notice(Sensitive($db::login['password'])) }
 //! ```
 //!
-//! The search is the same for the keys that code only *uses* as secrets. It then also starts at passwords and at
-//! files without a diff, and follows the inputs of templates.
+//! The search goes backwards along [leads](Lead). A lead is a variable, or a *port*: the arguments that callers pass
+//! to a class, a function or a template.
+//!
+//! The same search finds the keys that code only *uses* as secrets. It then also starts at attributes such as a user's
+//! `password` and at files with `show_diff => false`, and follows the inputs of templates.
 //!
 //! Values are not followed through Ruby, or through a file with a syntax error. If one names the type,
 //! each key that it may read is a secret.
@@ -30,12 +33,15 @@ use super::{CodeFile, LazyCode, Precision, Wildcard};
 use strata_site::model::parallel;
 use strata_site::secrets::places::{CONTENTS, PASSWORDS};
 
+/// The results of the searches, each made on first use.
 #[derive(Default)]
 pub(super) struct SensitiveKeys {
     /// The modules that can make any key a secret, or `None` for all.
     modules: Option<BTreeSet<String>>,
-    /// What those and the environment declare. A list leaves out the modules that were searched alone before.
+    /// What those modules and the environment declare. With a list of modules, it leaves out each one that has been
+    /// searched alone before: see [`Module::declarations`].
     declared: OnceLock<Declarations>,
+    /// The keys that any code uses as secrets.
     used: OnceLock<Declarations>,
     /// After an edit, the only files that may name a sensitive type.
     candidates: Option<Vec<Place>>,
@@ -45,10 +51,11 @@ pub(super) struct SensitiveKeys {
 #[derive(Default)]
 pub(super) struct Declarations {
     keys: HashSet<String>,
-    /// For each root key, the members that are wrapped alone, and the values that are wrapped among others.
+    /// For each root key that is not secret as a whole, how it or its members go into a secret.
     members: BTreeMap<String, Vec<SecretMember>>,
     /// See [`Inputs::carriers`].
     carriers: HashSet<Key>,
+    /// The keys that calls spell out only in part.
     computed: BTreeSet<Wildcard>,
     /// The clues in the files that were not parsed, by path.
     broken: BTreeMap<String, Unparsed>,
@@ -70,14 +77,16 @@ impl SensitiveKeys {
         Self { modules: Some(modules), ..Self::default() }
     }
 
-    /// The edit must leave the type aliases alone.
+    /// Prepares a search of only the edited files, and those that named a sensitive type before. The edit must leave the
+    /// type aliases alone.
     pub(super) fn after_edit<'p>(&self, edited: impl Iterator<Item = &'p Place>) -> Self {
-        let known =
-            self.declared.get().map(|declared| &declared.naming).or(self.candidates.as_ref());
-        let Some(known) = known.filter(|_| self.modules.is_none()) else { return Self::default() };
+        let naming = self.declared.get().map(|declared| &declared.naming);
+        let (Some(known), None) = (naming.or(self.candidates.as_ref()), &self.modules) else {
+            return Self::default();
+        };
+        let new = edited.filter(|new| known.iter().all(|old| old.path != new.path));
         let mut candidates = known.clone();
-        candidates
-            .extend(edited.filter(|new| known.iter().all(|old| old.path != new.path)).cloned());
+        candidates.extend(new.cloned());
         Self { candidates: Some(candidates), ..Self::default() }
     }
 
@@ -92,7 +101,7 @@ impl LazyCode {
         self.any_declaration(key, |declaration| declaration.has(key))
     }
 
-    /// Whether code wraps a member of a root key alone.
+    /// Whether code makes only a member of a root key secret, as `Sensitive($login['pin'])` does.
     pub(crate) fn has_sensitive_member(&self, key: &str) -> bool {
         self.any_declaration(key, |declaration| declaration.members.contains_key(key))
     }
@@ -123,7 +132,7 @@ impl LazyCode {
     /// Lists the parts of a root key that any code uses as a secret, whether or not a host runs it.
     pub(crate) fn used_as_secret(&self, key: &str) -> Vec<(&[Segment], Tie)> {
         let used = self.sensitive_keys.used.get_or_init(|| {
-            let places = self.all_places();
+            let places = self.places_in(|_| true);
             Declarations::search(self, &places, &places, Tie::Part)
         });
         if used.keys.contains(key) {
@@ -133,12 +142,13 @@ impl LazyCode {
         members.map(|member| (member.key.segments(), member.tie)).collect()
     }
 
-    fn all_places(&self) -> Vec<&Place> {
-        let listings = self.layout().listings(self.tree().files(), |_| true);
+    /// Lists the files of the environment and of the wanted modules.
+    fn places_in(&self, is_wanted: impl Fn(&Module) -> bool) -> Vec<&Place> {
+        let listings = self.layout().listings(self.tree().files(), is_wanted);
         listings.iter().flat_map(|listing| &listing.places).collect()
     }
 
-    /// Asks the code that can decide about a key.
+    /// Whether any code that can make a key secret `says` so.
     fn any_declaration(&self, key: &str, says: impl Fn(&Declarations) -> bool) -> bool {
         if says(self.declarations()) {
             return true;
@@ -177,14 +187,17 @@ impl LazyCode {
             let keys = &self.sensitive_keys;
             if let Some(candidates) = &keys.candidates {
                 let candidates = Vec::from_iter(candidates);
-                return Declarations::search(self, &candidates, &self.all_places(), Tie::InString);
+                return Declarations::search(
+                    self,
+                    &candidates,
+                    &self.places_in(|_| true),
+                    Tie::InString,
+                );
             }
-            let is_wanted = |module: &Module| {
+            let places = self.places_in(|module| {
                 keys.modules.is_none()
                     || keys.includes(module) && module.declarations.get().is_none()
-            };
-            let listings = self.layout().listings(self.tree().files(), is_wanted);
-            let places: Vec<_> = listings.iter().flat_map(|listing| &listing.places).collect();
+            });
             Declarations::find(self, &places)
         })
     }
@@ -224,6 +237,8 @@ impl Declarations {
     }
 
     /// Follows the secrets in the files of `starts` back to their keys, also through the files of `callers`.
+    ///
+    /// With [`Tie::Part`] as the `loosest` tie to follow, it is the search for used secrets.
     fn search(code: &LazyCode, starts: &[&Place], callers: &[&Place], loosest: Tie) -> Self {
         let variables_of_template = &|name: &str| code.words_of_template(name, callers);
         let tracer = Tracer { loosest, variables_of_template };
@@ -249,8 +264,10 @@ impl Declarations {
             }
             let inputs = file.found.sensitive_inputs(|name| code.is_sensitive_type(name), tracer);
             leads.extend(found.add(&file.place, inputs));
-            for lead in uses.iter().filter(|_| file.size > 0) {
-                leads.extend(found.add(&file.place, file.found.inputs_of(lead, tracer)));
+            if file.size > 0 {
+                for lead in &uses {
+                    leads.extend(found.add(&file.place, file.found.inputs_of(lead, tracer)));
+                }
             }
         }
         for file in files {
@@ -313,7 +330,7 @@ impl Declarations {
         leads
     }
 
-    /// Returns what to follow next.
+    /// Records the keys that go into a secret in one file. Returns what to follow next.
     fn add(&mut self, place: &Place, inputs: Inputs) -> Vec<Lead> {
         self.carriers.extend(&inputs.carriers);
         for (key, tie) in &inputs.keys {
@@ -339,6 +356,7 @@ impl Declarations {
         leads
     }
 
+    /// Records that the key of a lookup, or a member such as `db::login.pin`, goes into a secret.
     fn add_key(&mut self, pattern: &Pattern, tie: Tie) {
         if let Some(Ok(key)) =
             pattern.as_literal().map(|literal| LookupKey::parse(literal, Dialect::Hiera))
@@ -370,12 +388,10 @@ impl Declarations {
         // It may be a class parameter, also with capitals in the name of the class.
         let Some((class, name)) = key.rsplit_once("::") else { return false };
         let class = class.to_lowercase();
+        let may_define = |file: &Unparsed| file.words.contains(&class) && file.words.contains(name);
         self.keys.contains(&format!("{class}::{name}"))
             || self.unreadable.contains(&class)
-            || self
-                .broken
-                .values()
-                .any(|file| file.words.contains(&class) && file.words.contains(name))
+            || self.broken.values().any(may_define)
     }
 }
 

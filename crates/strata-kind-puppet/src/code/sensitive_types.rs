@@ -19,13 +19,14 @@ type AliasTable = HashMap<String, Vec<String>>;
 
 #[derive(Default)]
 pub(super) struct SensitiveTypes {
+    /// For each name that was asked about, whether it is sensitive.
     verdicts: RwLock<HashMap<String, bool>>,
     of_environment: OnceLock<AliasTable>,
     of_modules: RwLock<HashMap<String, Arc<AliasTable>>>,
 }
 
 impl LazyCode {
-    /// Whether any word of a text is such a name. Without one, no spelling makes anything `Sensitive`.
+    /// Whether any word of a text names a sensitive type. If none does, the text cannot make anything `Sensitive`.
     pub(crate) fn names_sensitive_type(&self, text: &str) -> bool {
         type_names(text).any(|name| self.is_sensitive_type(name))
     }
@@ -59,7 +60,7 @@ impl LazyCode {
         false
     }
 
-    /// Returns `None` if there is no such alias.
+    /// Lists the names of the types in an alias. Returns `None` if there is no such alias.
     fn names_in_alias(&self, name: &str) -> Option<Vec<String>> {
         let of_environment = self.aliases_of_environment().get(name);
         if of_environment.is_some() || !name.contains("::") {
@@ -79,17 +80,15 @@ impl LazyCode {
         if module.file_of(files, "manifests", name).is_some() {
             return None;
         }
-        // The alias may stand beside a class.
+        // The alias may be defined in any of the module's manifests.
         let tables = &self.sensitive_types().of_modules;
         let known =
             tables.read().unwrap_or_else(PoisonError::into_inner).get(module.name()).cloned();
         let table =
             known.unwrap_or_else(|| Arc::new(self.aliases_in(&module.listing(files).places)));
         let names = table.get(name).cloned();
-        tables
-            .write()
-            .unwrap_or_else(PoisonError::into_inner)
-            .insert(module.name().to_owned(), table);
+        let mut tables = tables.write().unwrap_or_else(PoisonError::into_inner);
+        tables.insert(module.name().to_owned(), table);
         names
     }
 

@@ -14,7 +14,7 @@ pub(super) fn manifest(text: &str) -> Option<&str> {
     EnvironmentConf::parse(text).get("manifest")
 }
 
-/// Notes whether Puppet refuses the `environment.conf`, and the settings that only a server can try.
+/// Records in the layout whether Puppet refuses `environment.conf`, and which of its settings Strata cannot check.
 pub(crate) fn check_environment_conf(files: &dyn Files, layout: &mut Layout) {
     let path = join(&layout.directory, "environment.conf");
     match untried_settings(files, &path, layout) {
@@ -26,7 +26,7 @@ pub(crate) fn check_environment_conf(files: &dyn Files, layout: &mut Layout) {
     }
 }
 
-/// The error says why Puppet refuses the file.
+/// Lists the settings whose effect shows only on a server, with their values. The error says why Puppet refuses the file.
 fn untried_settings(
     files: &dyn Files,
     path: &str,

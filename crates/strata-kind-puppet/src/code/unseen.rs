@@ -1,7 +1,7 @@
 //! Looks for code that may read data, but that Strata did not read as code.
 //!
-//! Findings take the code that was read for all there is. A removal needs more, so this searches the
-//! rest of the checkout, as a careful person does before deleting a key.
+//! A finding assumes that Strata has read all code. `--fix` must be surer before it removes a key, so this searches
+//! the rest of the checkout for the key's name.
 //!
 //! The data can hide readers too: in a template that is a value, and in the tokens of an encrypted value.
 //! That part of the search belongs to one version of the data, while the rest is kept with the code.
@@ -30,12 +30,13 @@ const MAX_BYTES: u64 = 1 << 20;
 static ABSOLUTE_TEMPLATE: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r#"(?-u:\b)(?:template|epp)\(\s*['"]/"#).expect("it is valid"));
 
+/// The result of a search.
 #[derive(Default)]
 pub(crate) struct Unseen {
     /// Why some code cannot be searched at all.
-    reason: Option<String>,
+    pub reason: Option<String>,
     /// A file with values that could not be decrypted, so that their tokens are unknown.
-    undecrypted: Option<String>,
+    pub undecrypted: Option<String>,
     /// The other files that mention a lookup, each with its words.
     files: Vec<(String, BTreeSet<String>)>,
 }
@@ -73,7 +74,7 @@ impl Unseen {
         unseen
     }
 
-    /// Hiera interpolates a value after it has decrypted it.
+    /// Adds the tokens inside the encrypted values of a file. Hiera interpolates a value after it has decrypted it.
     fn add_decrypted(&mut self, tree: &Tree, file: &DataFile, level: &Level) {
         for (_, leaf) in file.map.iter().flat_map(|entry| entry.value.leaves()) {
             let Some(text) = leaf.as_str().filter(|text| text.contains(ENCRYPTED)) else {
@@ -96,6 +97,8 @@ impl Unseen {
         self.files.iter().find(|(_, all)| has_key(all)).map(|(path, _)| path.as_str())
     }
 
+    /// Searches `files` and `lib` in a module or the environment, apart from the files that were `read` as code.
+    ///
     /// `inline_epp(file(…))` makes a template of any file, and Ruby can load any library.
     fn search(tree: &Tree, code: &LazyCode, home: &str, read: &BTreeSet<&str>) -> Self {
         let mut found = Self::default();
@@ -109,7 +112,7 @@ impl Unseen {
                     pending.extend(names.iter().map(|name| join(&path, name)));
                 }
             } else if !read.contains(&*path) {
-                // Catalogs read the Ruby too. The downloads in `files` are too many to keep.
+                // Catalogs read the Ruby too, so it goes through the cache. The downloads in `files` are too many to keep.
                 let text = if path.starts_with(&library) {
                     code.file(&path, MAX_BYTES).map(|file| Some(lossy(file?.bytes())))
                 } else {
@@ -175,26 +178,16 @@ fn unread_manifests(tree: &Tree, code: &Code, root: &str) -> Option<String> {
 }
 
 impl Site {
-    /// Returns a file whose encrypted values could not be searched for tokens.
-    pub(crate) fn undecrypted_file(&self) -> Option<&str> {
-        self.unseen_in_data().undecrypted.as_deref()
-    }
-
     /// Returns a file that was not read as code, but may look up a key.
     pub(crate) fn unseen_mention(&self, key: &str) -> Option<&str> {
         self.unseen_in_checkout().file_with(key).or_else(|| self.unseen_in_data().file_with(key))
     }
 
-    /// Says why some code cannot be searched at all.
-    pub(crate) fn unsearchable_code(&self) -> Option<&str> {
-        self.unseen_in_checkout().reason.as_deref()
-    }
-
-    fn unseen_in_checkout(&self) -> &Unseen {
+    pub(crate) fn unseen_in_checkout(&self) -> &Unseen {
         self.code.unseen.get_or_init(|| Unseen::in_checkout(&self.tree, &self.code))
     }
 
-    fn unseen_in_data(&self) -> &Unseen {
+    pub(crate) fn unseen_in_data(&self) -> &Unseen {
         self.unseen_in_data.get_or_init(|| Unseen::in_data(&self.tree, &self.hierarchy))
     }
 }

@@ -1,4 +1,6 @@
-//! Which code names which class, type, function, key or file.
+//! The index from the name of a class, type, function, key or file to the code that uses it, for diffs of samples.
+//!
+//! Its unit is a [`Passage`]: a definition, a branch or a lambda, which runs as a whole or not at all.
 //!
 //! It follows only the names that are spelled out, so it proves nothing. It tells which samples to try first, and
 //! how code that no sample has run could be reached.
@@ -35,16 +37,18 @@ impl Uses {
         let mut passages: Vec<_> = of_files.into_iter().flatten().flatten().collect();
         let mut users: HashMap<_, Vec<_>> = HashMap::new();
         for (at, passage) in passages.iter_mut().enumerate() {
-            for name in
-                passage.names.drain(..).filter(|name| !name.is_empty() && *name != passage.owner)
-            {
-                users.entry(name).or_default().push(at);
+            for name in passage.names.drain(..) {
+                if !name.is_empty() && name != passage.owner {
+                    users.entry(name).or_default().push(at);
+                }
             }
         }
         Self { passages, users, has_broken_manifest, follows_computed_names: false }
     }
 
-    /// Lists the passages that have a name. If none has that of a file, those count that have the longest start of it.
+    /// Lists the passages that use a name.
+    ///
+    /// The name of a file may be computed. So if nothing names `web/a.erb`, its longest known start counts, such as `web/`.
     pub(crate) fn of(&self, name: &str) -> impl Iterator<Item = &Passage> + use<'_> {
         let shortest = name.find('/').map_or(name.len(), |at| at + 1);
         let mut starts = (shortest..=name.len()).rev().filter_map(|end| name.get(..end));
@@ -52,16 +56,16 @@ impl Uses {
         users.into_iter().flatten().map(|at| &self.passages[*at])
     }
 
-    /// Lists the definitions with a computed name that may be this one.
+    /// Lists the definitions that compute a name which may be this one, as `include "web::${kind}"` may be `web::tls`.
     ///
-    /// For a role, the main manifest is left out. It may compute that of every host, and running it tells which.
+    /// For a role, the main manifest is left out: it may compute any role, and only running it tells which.
     fn computing(&self, name: &str) -> Vec<&str> {
         let mut owners = Vec::new();
         for (at, _) in name.match_indices([':', '_', '-', '/', '.']) {
             for user in self.users.get(&name[..=at]).into_iter().flatten() {
                 let owner = self.passages[*user].owner.as_str();
-                let is_role_of_main = owner.is_empty() || owner.starts_with("node ");
-                if !is_role_of_main || !is_role(name) {
+                let is_main_manifest = owner.is_empty() || owner.starts_with("node ");
+                if !(is_main_manifest && is_role(name)) {
                     owners.push(owner);
                 }
             }
@@ -74,7 +78,7 @@ impl Uses {
         self.of(name).next().is_some() || !self.computing(name).is_empty()
     }
 
-    /// Returns some names and all definitions that lead to them, each with the number of steps.
+    /// Returns the `names` and all definitions that use them, directly or not, each with the number of steps.
     pub(crate) fn leading_to<'n>(
         &'n self,
         names: impl Iterator<Item = &'n str>,

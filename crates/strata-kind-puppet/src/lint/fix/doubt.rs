@@ -17,6 +17,7 @@ use crate::Site;
 use crate::data_file::{DataFile, FileId};
 use crate::diff::is_same_order;
 use crate::hierarchy::absent;
+use crate::hosts::Host;
 use crate::keys::Link;
 
 /// Looks for reasons against fixes. It keeps those that hold for a whole file or the whole site.
@@ -74,12 +75,12 @@ impl Doubts<'_> {
         }
     }
 
-    /// Hiera interpolates a value after it has decrypted it, so a ciphertext can read any key.
+    /// Finds a value that cannot be decrypted. Hiera interpolates the plaintext, so such a value can look up any key.
     fn encrypted_token(&self) -> Option<String> {
         if !self.settings.is_fixing {
             return None;
         }
-        let file = self.site.undecrypted_file()?;
+        let file = self.site.unseen_in_data().undecrypted.as_ref()?;
         Some(format!("a value in `{file}` may look it up, and Strata cannot decrypt that value"))
     }
 
@@ -131,7 +132,7 @@ fn of_rename(site: &Site, key: &str) -> Option<String> {
     mention(site, key)
 }
 
-/// Code sees the order of a map's keys, for example in a list of firewall rules.
+/// Whether an equal value has its keys in another order. Code sees that order, for example in firewall rules.
 fn has_other_order(site: &Site, file: FileId, key: &str) -> bool {
     let key = Key::new(key);
     let Some(own) = site.hierarchy.files[file].map.get(key) else { return false };
@@ -143,12 +144,10 @@ fn has_other_order(site: &Site, file: FileId, key: &str) -> bool {
 /// Whether the next equal value below the file's own is a default of an installed module.
 fn repeats_third_party(site: &Site, file: FileId, key: &str) -> bool {
     let own = &site.hierarchy.files[file];
-    let indexed = site.key(Key::new(key));
-    let definitions = site.definitions(&indexed);
-    let mut below =
-        definitions.skip_while(|definition| !std::ptr::eq(definition.file, own)).skip(1);
-    let equal =
-        below.find(|definition| Some(&definition.entry.value) == own.map.get(Key::new(key)));
+    let key = Key::new(key);
+    let indexed = site.key(key);
+    let from_own = site.definitions(&indexed).skip_while(|other| !std::ptr::eq(other.file, own));
+    let equal = from_own.skip(1).find(|lower| Some(&lower.entry.value) == own.map.get(key));
     equal.is_some_and(|definition| site.code.is_external(definition.file.text.name()))
 }
 
@@ -157,21 +156,22 @@ fn mention(site: &Site, key: &str) -> Option<String> {
     Some(format!("`{file}` mentions it, and may look it up"))
 }
 
+/// Finds code that Strata has not read, and that may look up a key.
 fn unseen_reader(site: &Site, key: &str) -> Option<String> {
     if let Some(name) = site.missing_modules().first() {
         return Some(format!("the module `{name}` is not in the module path, and may read it"));
     } else if site.code.files.is_empty() {
         return Some("there is no Puppet code to show how it is read".to_owned());
     }
-    mention(site, key).or_else(|| site.unsearchable_code().map(str::to_owned))
+    mention(site, key).or_else(|| site.unseen_in_checkout().reason.clone())
 }
 
-/// Any value can read a key, through `%{lookup(…)}`.
+/// Finds data that Strata cannot read. Any value in it could read a key, through `%{lookup(…)}`.
 fn unseen_token(site: &Site) -> Option<String> {
-    let levels = site.hierarchy.levels.iter();
-    for level in
-        levels.filter(|level| level.section() != Section::Plan && !level.is_assumed_missing())
-    {
+    for level in site.hierarchy.levels.iter() {
+        if level.section() == Section::Plan || level.is_assumed_missing() {
+            continue;
+        }
         if level.reader().is_none() {
             let (name, flag) = (level.name(), level.flag());
             return Some(format!("the level `{name}` may refer to it; if not, pass `{flag}`"));
@@ -213,7 +213,8 @@ fn is_redundant_for_any_host(site: &Site, file: FileId, key: &str) -> bool {
     !files.any(|(other, level)| between.contains(level) && differs(other))
 }
 
-/// `%{role}.yaml` can name the files of other levels too, but `roles/%{role}.yaml` cannot.
+/// Whether a level has one path, in a fixed directory. `roles/%{role}.yaml` does, but `%{role}.yaml` can name the
+/// files of other levels too.
 fn names_one_file_in_own_directory(level: &Level) -> bool {
     let paths: Vec<_> = level.paths().collect();
     let [(path, _)] = paths[..] else { return false };
@@ -228,16 +229,16 @@ fn unseen_host(site: &Site, file: FileId, key: &str) -> Option<String> {
         // Such a finding was made for any host.
         return None;
     }
-    if let Some(unread) =
-        hierarchy.files.iter().find(|file| !file.is_read && !file.layer.is_module())
-    {
+    let is_unread = |file: &&DataFile| !file.is_read && !file.layer.is_module();
+    if let Some(unread) = hierarchy.files.iter().find(is_unread) {
         let name = unread.text.name();
         return Some(format!(
             "the facts may lack a host that needs it: none of them reads `{name}`"
         ));
     }
     let sources = hierarchy.sources.iter().filter(|source| source.file == Some(file));
-    let readers: Vec<_> = sources.flat_map(|source| &source.hosts).collect();
+    let readers: Vec<_> =
+        sources.flat_map(|source| &source.hosts).map(|id| &site.hosts[*id]).collect();
     let key = Key::new(key);
     let mut seen_levels = HashSet::new();
     for (other, &level) in hierarchy.files.iter().zip(hierarchy.named_by.iter()) {
@@ -246,28 +247,27 @@ fn unseen_host(site: &Site, file: FileId, key: &str) -> Option<String> {
         }
         seen_levels.insert(level);
         // With another value of such a variable, a host could read this other file after all.
-        for variable in &hierarchy.levels[level].tokens().variables {
-            let name = &variable.name;
-            if site.code.hides_fact(name) {
-                return Some(format!(
-                    "a node definition sets `{name}`, which selects a level with it"
-                ));
-            }
-            if readers.iter().any(|id| site.hosts[**id].assignment(name).is_some()) {
-                return Some(format!(
-                    "the code sets `{name}`, and may look up the key before that"
-                ));
-            }
-            let mut hosts = readers.iter().map(|id| &site.hosts[**id]);
-            if let Some(host) = hosts.find(|host| host.lacks(name))
-                && !site.hosts.all_lack(name)
-            {
-                let host = host.name.as_deref().unwrap_or("a host");
-                return Some(format!(
-                    "the facts of {host} lack `{name}`, which could make it matter"
-                ));
-            }
+        let mut variables = hierarchy.levels[level].tokens().variables.iter();
+        if let Some(reason) =
+            variables.find_map(|used| uncertain_variable(site, &used.name, &readers))
+        {
+            return Some(reason);
         }
     }
     None
+}
+
+/// Says why a variable may have another value for some hosts than their facts show.
+fn uncertain_variable(site: &Site, name: &str, hosts: &[&Host]) -> Option<String> {
+    if site.code.hides_fact(name) {
+        return Some(format!("a node definition sets `{name}`, which selects a level with it"));
+    }
+    if hosts.iter().any(|host| host.assignment(name).is_some()) {
+        return Some(format!("the code sets `{name}`, and may look up the key before that"));
+    }
+    let host = hosts.iter().find(|host| host.lacks(name))?.name.as_deref().unwrap_or("a host");
+    if site.hosts.all_lack(name) {
+        return None;
+    }
+    Some(format!("the facts of {host} lack `{name}`, which could make it matter"))
 }
