@@ -1,7 +1,7 @@
-//! Finds the values in variable files that Terraform ignores.
+//! Lints the variable files of stacks. Besides the rules for all layers, it finds the values that Terraform ignores.
 //!
 //! Root modules often share a file, and each takes its own part. So a value counts only if all of them ignore it.
-//! If the stacks are a guess, any module may be among those.
+//! If the site file does not list the stacks, Strata guesses them, and then any module may be a reader.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +10,7 @@ use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_site::AnyFleet as _;
 use strata_site::layers::lint::LayerLint;
 use strata_site::layers::{LayeredFleet, name_of};
-use strata_site::lint::{Report, Rule, Settings};
+use strata_site::lint::{Report, Rule, Settings, did_you_mean_or};
 use strata_site::model::source::span;
 use strata_site::model::{HostId, Location};
 use strata_terraform::stacks::{Checkout, Listing, Survey};
@@ -31,25 +31,20 @@ pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
         }
         // A file that the guess puts above another may be an alternative to it.
         findings.retain(|finding| stacks.are_listed() || finding.code != Rule::NeverWins.code());
-        findings.extend(check(fleet, stacks));
+        findings.extend(undeclared(fleet, stacks));
+        findings.extend(dropped(fleet, stacks));
+        findings.extend(repeated(fleet));
     }
     // Terraform checks the type of every value, so there is no share to report.
     Report { values: 0, typed_values: 0, ..lint.finish() }
 }
 
-fn check(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
-    let mut findings = undeclared(fleet, stacks);
-    findings.extend(dropped(fleet, stacks));
-    findings.extend(repeated(fleet));
-    findings
-}
-
+/// Reports the maps that have a key twice.
 fn repeated(fleet: &LayeredFleet) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     let first_layers = fleet.by_file.values().map(|all| &fleet.table.layers[all[0]]);
-    for source in
-        first_layers.filter(|layer| !fleet.is_code(layer)).filter_map(|layer| layer.source.as_ref())
-    {
+    for layer in first_layers.filter(|layer| !fleet.is_code(layer)) {
+        let Some(source) = &layer.source else { continue };
         for (variable, [lost, winner]) in repeated_keys(source) {
             let mut finding = Rule::DuplicateKey
                 .finding(format!("`var.{variable}` has a key twice"))
@@ -73,16 +68,17 @@ fn all_variables(stacks: &Stacks) -> BTreeSet<String> {
     all.map(|(name, _)| name.to_owned()).collect()
 }
 
+/// Reports the values for variables that no reader of their file declares.
 fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     let elsewhere = LazyCell::new(|| all_variables(stacks));
     for (layer, readers) in fleet.table.layers.iter().zip(&fleet.readers) {
-        // Units get inputs that are meant for others. Only those in their own files are surely for them.
+        // Units of Terragrunt inherit `inputs` that are meant for other units. So inputs count only in a file with one reader.
         let is_input = fleet.is_code(layer);
-        let mut of_file =
-            fleet.by_file[&layer.file].iter().flat_map(|layer| &fleet.readers[*layer]);
-        let is_own =
-            layer.file.ends_with("terragrunt.hcl") && of_file.all(|reader| *reader == readers[0]);
+        let layers_of_file = fleet.by_file[&layer.file].iter();
+        let mut readers_of_file = layers_of_file.flat_map(|layer| &fleet.readers[*layer]);
+        let is_own = layer.file.ends_with("terragrunt.hcl")
+            && readers_of_file.all(|reader| *reader == readers[0]);
         if is_input && !is_own {
             continue;
         }
@@ -98,7 +94,7 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
                 readers.iter().filter_map(|host| fleet.rules_of(*host).declared.as_ref());
             let unset = declared.flatten().filter(|key| layer.values.get(**key).is_none());
             let mut unset: Vec<_> = unset.filter_map(|key| key.as_str()).collect();
-            // Those are locals, and the arguments of calls.
+            // A name with a dot is a local, or an argument of a module call.
             unset.retain(|name| !name.contains('.'));
             unset.sort_unstable();
             let hint = match did_you_mean(name, unset) {
@@ -114,6 +110,7 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
     findings
 }
 
+/// Reports the members of an object that the type of its variable lacks, if all readers of the file drop them.
 fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
     // Each stack has its own copy of a file, so equal locations have different origins.
     let mut by_place: BTreeMap<(Location, String), (&DroppedMember, Vec<HostId>)> = BTreeMap::new();
@@ -131,29 +128,24 @@ fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
         let mut readers: Vec<_> =
             layers.flat_map(|layer| &fleet.readers[*layer]).copied().collect();
         if !stacks.are_listed() {
-            let root = |host: HostId| fleet.variable(host, "facts.directory");
-            readers.extend(
-                fleet.all_hosts().into_iter().filter(|other| root(*other) != root(hosts[0])),
-            );
-        }
-        if readers
-            .iter()
-            .any(|host| fleet.rules_of(*host).declares(member.variable) && !hosts.contains(host))
-        {
-            continue;
+            // The guess may have missed that a stack of another module reads this file.
+            let module = |host: HostId| fleet.variable(host, "facts.directory");
+            let all = fleet.all_hosts().into_iter();
+            readers.extend(all.filter(|other| module(*other) != module(hosts[0])));
         }
         let variable = member.variable;
+        let takes_it =
+            |host: &HostId| fleet.rules_of(*host).declares(variable) && !hosts.contains(host);
+        if readers.iter().any(takes_it) {
+            continue;
+        }
         let is_secret = fleet.is_secret_key(variable);
         let name = if is_secret { "of this name".to_owned() } else { format!("`{name}`") };
-        let hint = match &member.meant {
-            Some(close) => format!("did you mean `{close}`?"),
-            None => "remove it, or add it to the type".to_owned(),
-        };
         let mut finding = Rule::UnknownParameter
             .finding(format!("the type of `var.{variable}` has no member {name}"))
             .at(span(member.origin), "Terraform drops this value")
             .path(variable.to_string())
-            .hint(hint);
+            .hint(did_you_mean_or(member.meant.as_ref(), "remove it, or add it to the type"));
         finding.hide_source |= is_secret;
         findings.push(finding);
     }

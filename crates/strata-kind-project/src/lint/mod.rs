@@ -5,11 +5,10 @@ mod resources;
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{Diagnostic, Severity, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
 use strata_site::layers::lint::{LayerLint, ResourceCheck};
 use strata_site::layers::{Choice, Layer, LayeredFleet};
-use strata_site::lint::{Report, Rule, Settings, location};
-use strata_value::Key;
+use strata_site::lint::{Report, Rule, Settings, file_and_offset, location};
 
 use crate::catalog::configuration_of;
 use crate::document::DocumentForm;
@@ -47,10 +46,10 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Repo
     lint.finish()
 }
 
-/// Reports a section of a document without hosts, unless a host whose search has failed may be one.
+/// Reports a section of a CCM document that no host reads. It is silent if a host fails, as that host may read it.
 fn unread_section(fleet: &LayeredFleet, layer: &Layer) -> Option<Diagnostic> {
     let is_reported = fleet.table.warnings.iter().any(|warning| location(warning) == layer.start);
-    // Such names are for anchors.
+    // By convention, a section with such a name only holds YAML anchors.
     let is_for_anchors = ["x-", "_", "."].iter().any(|start| layer.name.starts_with(start));
     if is_reported || is_for_anchors || fleet.table.results.iter().any(Result::is_err) {
         return None;
@@ -62,50 +61,37 @@ fn unread_section(fleet: &LayeredFleet, layer: &Layer) -> Option<Diagnostic> {
 }
 
 fn unused_variables(fleet: &LayeredFleet) -> Vec<Diagnostic> {
-    let finding = |(name, span): &(Key, Span)| {
-        Rule::UnusedKey
-            .finding(format!("nothing reads the variable `{name}`"))
-            .at(*span, "")
-            .path(name.to_string())
-            .hint("use it, or remove it and its values")
-    };
-    configuration_of(fleet)
-        .iter()
-        .flat_map(|configuration| configuration.unused_variables())
-        .map(finding)
-        .collect()
+    let Some(configuration) = configuration_of(fleet) else { return Vec::new() };
+    let mut findings = Vec::new();
+    for (name, span) in configuration.unused_variables() {
+        let finding = Rule::UnusedKey.finding(format!("nothing reads the variable `{name}`"));
+        let hint = "use it, or remove it and its values";
+        findings.push(finding.at(*span, "").path(name.to_string()).hint(hint));
+    }
+    findings
 }
 
 /// Reports the files that no level can name, unless an `earlier` finding is about them.
 fn strays(fleet: &LayeredFleet, earlier: &[Diagnostic]) -> Vec<Diagnostic> {
     let Some(strays) = &fleet.table.strays else { return Vec::new() };
-    let missing = missing_names(fleet);
-    let finding = |path: &String| {
+    // A stray file may be a misspelling of one that hosts look for in vain.
+    let mut missing = Vec::new();
+    for choice in fleet.table.choices.iter().flatten() {
+        if let Choice::Missing(name) = choice {
+            missing.push(name.as_str());
+        }
+    }
+    let places = earlier.iter().filter_map(|finding| file_and_offset(finding, &fleet.sources));
+    let reported: BTreeSet<_> = places.map(|(file, _)| file).collect();
+    let mut findings = Vec::new();
+    for path in strays.iter().filter(|path| !reported.contains(*path)) {
         let hint = match did_you_mean(path, missing.iter().copied()) {
             Some(close) => format!("rename it to `{close}`, which a host looks for"),
             None => "move or remove it, or add a layer for it".to_owned(),
         };
         let start = fleet.sources.add_private(path.as_str(), "".into()).span(0..0);
-        Rule::UnreachableFile
-            .finding("no path in the manifest matches this file")
-            .at(start, "")
-            .hint(hint)
-    };
-    let reported: BTreeSet<String> = earlier
-        .iter()
-        .filter_map(|finding| {
-            Some(fleet.sources.file_at(location(finding).start)?.name().to_owned())
-        })
-        .collect();
-    strays.iter().filter(|path| !reported.contains(*path)).map(finding).collect()
-}
-
-/// Lists the layers that hosts look for in vain.
-fn missing_names(fleet: &LayeredFleet) -> Vec<&str> {
-    let choices = fleet.table.choices.iter().flatten();
-    choices
-        .filter_map(
-            |choice| if let Choice::Missing(name) = choice { Some(name.as_str()) } else { None },
-        )
-        .collect()
+        let finding = Rule::UnreachableFile.finding("no path in the manifest matches this file");
+        findings.push(finding.at(start, "").hint(hint));
+    }
+    findings
 }

@@ -51,7 +51,8 @@ pub(super) fn of_host(host: &Facts, catalog: &Catalog) -> Diagnostics {
     }
 }
 
-/// Lists the hosts as `publish` and `deploy` do. They need a file name and a group for each, so they are stricter than a site.
+/// Returns the errors that `publish` and `deploy` get in listing the hosts. They are stricter than other commands,
+/// because they need a file name and a group for each host.
 ///
 /// The errors have no locations. `known` are the hosts that the site has found in `path`.
 pub(crate) fn listing_errors(path: &Path, known: &[Facts], site: &Settings) -> Diagnostics {

@@ -1,7 +1,6 @@
-//! Finds the hosts that fail in the evaluation of their resources, or before a run.
+//! The part of a project's lint that evaluates resources: `failing-host`, and `duplicate-key` for those that overlap.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
-use strata_manifest::Configuration;
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::lint::hosts::HostMessages;
 use strata_site::lint::{Rule, location};
@@ -18,9 +17,9 @@ use crate::check::{self, quotes_secret, texts_of};
 pub enum Depth<'c> {
     Values,
     Catalogs,
-    /// The same, but its errors quote no value. A host that fails cannot tell which values its code makes secret.
+    /// Like `Catalogs`, but errors quote no value. If a host fails, it is unknown which values its code makes secret.
     CatalogsWithoutValues,
-    /// Also finds what a run refuses. It has the errors from listing the hosts, which fail each of them.
+    /// Also finds what `publish` or a run refuses. It holds the errors from listing the hosts, which apply to each host.
     Run(&'c Diagnostics),
 }
 
@@ -32,22 +31,13 @@ pub(super) fn check<'h>(
     guesses: Option<&Secrets>,
     messages: &mut HostMessages<'h>,
 ) {
-    if let Some(configuration) = configuration_of(fleet) {
-        check_catalog(fleet, hosts, configuration, depth, guesses, messages);
-    } else if matches!(depth, Depth::Run(_)) {
-        // No two hosts of a document share their values.
-        add_checked(messages, check::of_ccm_manifest(fleet, hosts[0]), hosts, |_| false);
-    }
-}
-
-fn check_catalog<'h>(
-    fleet: &LayeredFleet,
-    hosts: &'h [HostId],
-    configuration: &Configuration,
-    depth: Depth<'_>,
-    guesses: Option<&Secrets>,
-    messages: &mut HostMessages<'h>,
-) {
+    let Some(configuration) = configuration_of(fleet) else {
+        // This is a CCM document. No two of its hosts share their values, so the group has one host.
+        if matches!(depth, Depth::Run(_)) {
+            add_checked(messages, check::of_ccm_manifest(fleet, hosts[0]), hosts, |_| false);
+        }
+        return;
+    };
     let quotes_password = |message: &Diagnostic| {
         let passwords = texts_in(guesses, fleet.result(hosts[0]).iter().cloned());
         passwords.iter().any(|password| texts_of(message).any(|text| text.contains(password)))

@@ -37,22 +37,9 @@ mod used_secrets;
 use std::path::Path;
 
 use strata_files::OldAndNew;
-use strata_site::model::HostId;
 
 use crate::{Fleet, Site};
 pub(crate) use unchanged::is_same_order;
-
-impl Fleet {
-    /// Lists one site for each tree that the hosts read.
-    fn sites(&self) -> impl Iterator<Item = &Site> {
-        self.parts.iter().map(|part| &part.site)
-    }
-
-    fn site_of(&self, host: HostId) -> &Site {
-        let (part, _) = self.place(host);
-        &part.site
-    }
-}
 
 impl Site {
     /// Whether a level gets its values from a Ruby function that Strata runs.

@@ -1,4 +1,7 @@
-//! The rules that evaluate each host: `failing-host`, those about [resources], and `unused-key` for the keys that no catalog asks for.
+//! The rules of `--catalogs`, which evaluate each host: `failing-host`, those about [resources], and `unused-key`
+//! for the keys that no catalog asks for.
+//!
+//! [`survey`] compiles the catalogs and keeps what matters of each. [`check`] turns that into findings.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,7 +10,7 @@ use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Severity, Span, count};
 use strata_hiera::Dialect;
 use strata_site::diff::listed;
-use strata_site::lint::{Report, Rule, Settings, location};
+use strata_site::lint::{Report, Rule, Settings, has_rule, location};
 use strata_site::model::hosts::affected;
 use strata_site::model::source::span;
 use strata_site::model::state::is_among;
@@ -25,16 +28,19 @@ const HOSTS_AT_ONCE: usize = 256;
 /// What the catalogs of some hosts have shown.
 #[derive(Default)]
 pub(super) struct Survey {
-    /// One that rests on the assumptions of a sample is a warning.
+    /// The errors of hosts. An error that rests on the assumptions of a sample is only a warning.
     failures: Findings,
     warnings: Findings,
-    trades: Vec<(HostId, ExportsAndCollectors)>,
+    /// What each host exports and collects.
+    exchanges: Vec<(HostId, ExportsAndCollectors)>,
     legacy_facts: Vec<(HostId, Impact)>,
+    /// The root keys that the catalogs look up.
     keys: HashSet<&'static str>,
     /// A place that may read any key, with the reason.
     blind_spot: Option<(Span, String)>,
     empty_catalogs: usize,
     lacks_catalog: bool,
+    /// The resource types whose checks in Ruby could not run, each with the reason.
     unchecked_types: BTreeMap<&'static str, String>,
     missing_modules: BTreeSet<String>,
     assumptions: BTreeSet<Assumption>,
@@ -59,7 +65,7 @@ impl Findings {
         }
     }
 
-    /// Each gets a note that names its hosts.
+    /// Lists the findings, each with a note that names its hosts.
     fn with_hosts(self, names: &[&str]) -> impl Iterator<Item = Diagnostic> {
         self.0.into_values().map(|(mut finding, hosts)| {
             let name = |host: HostId| Some(names[host as usize]);
@@ -79,15 +85,15 @@ pub(super) fn survey(fleet: &Fleet) -> Survey {
             all.append(one);
         }
     }
-    let trades = std::mem::take(&mut all.trades);
-    let trades: Vec<_> = trades.iter().map(|(host, trade)| (*host, trade)).collect();
-    for (host, error) in exports::duplicates(&trades, &fleet.names()) {
+    let exchanges = std::mem::take(&mut all.exchanges);
+    let exchanges: Vec<_> = exchanges.iter().map(|(host, exchange)| (*host, exchange)).collect();
+    for (host, error) in exports::duplicates(&exchanges, &fleet.names()) {
         all.failures.add(error, [host]);
     }
     all
 }
 
-/// `fleet` has the files of `site`, and its hosts or samples.
+/// Reports the results of a [`survey`]. `fleet` has the files of `site`, and its hosts or samples.
 pub(super) fn check(
     site: &Site,
     fleet: &Fleet,
@@ -100,24 +106,21 @@ pub(super) fn check(
         all.check_keys(site, report);
     }
     add_limits(fleet, &all.missing_modules, &all.assumptions, report);
-    // For real hosts, the note on the keys says so.
+    // For real hosts, `check_keys` has already mentioned the empty catalogs.
     if fleet.has_samples() && all.empty_catalogs > 0 {
         let message =
             format!("no code declares anything for {}", count(all.empty_catalogs, "sample"));
-        report.notices.push(
-            Diagnostic::info("puppet-unchecked", message).hint("`strata catalog` lists them"),
-        );
+        report.notices.push(unchecked(message).hint("`strata catalog` lists them"));
     }
     if !all.unchecked_types.is_empty() {
-        let mut notice =
-            Diagnostic::info("puppet-unchecked", "cannot run all checks of some types in Ruby");
-        notice
-            .notes
-            .extend(all.unchecked_types.iter().map(|(ty, reason)| format!("`{ty}`: {reason}")));
+        let mut notice = unchecked("cannot run all checks of some types in Ruby");
+        for (ty, reason) in &all.unchecked_types {
+            notice.notes.push(format!("`{ty}`: {reason}"));
+        }
         report.notices.push(notice);
     }
     let names = fleet.names();
-    upgrade::add_findings(site, &names, all.legacy_facts, report);
+    upgrade::add_findings(site, &names, all.legacy_facts, Vec::new(), report);
     report.findings.extend(all.warnings.with_hosts(&names));
     if settings.ignore.contains(&Rule::FailingHost) {
         return;
@@ -126,28 +129,31 @@ pub(super) fn check(
         let mut finding = Diagnostic { severity: error.severity, ..Rule::FailingHost.adopt(error) };
         take_over(site, &mut finding, &mut report.findings);
         if finding.severity != Severity::Error {
-            finding.notes.push(
-                "a real host may not fail, because the samples rest on assumptions".to_owned(),
-            );
+            finding =
+                finding.note("a real host may not fail, because the samples rest on assumptions");
         }
         report.findings.push(finding);
     }
 }
 
-/// Removes the findings about unknown names that say the same as that of a failing host.
+fn unchecked(message: impl Into<String>) -> Diagnostic {
+    Diagnostic::info("puppet-unchecked", message)
+}
+
+/// Removes the findings about unknown names on the line where a host fails. The `failure` gets their severity and hint.
 fn take_over(site: &Site, failure: &mut Diagnostic, findings: &mut Vec<Diagnostic>) {
     let line = |message: &Diagnostic| {
         site.sources().locate(location(message).start).map(|place| (place.file.base(), place.line))
     };
     let own_line = line(failure);
     let is_same = |other: &mut Diagnostic| {
-        matches!(Rule::named(other.code), Some(Rule::UnknownClass | Rule::UnknownName))
+        has_rule(other, &[Rule::UnknownClass, Rule::UnknownName])
             && other.path.is_none()
             && line(other) == own_line
     };
     for other in findings.extract_if(.., is_same) {
         failure.severity = failure.severity.min(other.severity);
-        // The reason for the dialect alone says less than the hint of the host.
+        // A hint that only says why Strata assumes this version of Puppet is less useful than the failure's own.
         if other.hint.as_deref() != site.tree.dialect_reason() {
             failure.hint = other.hint.or(failure.hint.take());
         }
@@ -163,15 +169,13 @@ pub(super) fn add_limits(
 ) {
     if !missing_modules.is_empty() {
         let message = format!("the catalogs lack the modules {}", listed(missing_modules));
-        report
-            .notices
-            .push(Diagnostic::info("puppet-unchecked", message).hint("run `strata fetch modules`"));
+        report.notices.push(unchecked(message).hint("run `strata fetch modules`"));
     }
     let mut assumptions = assumptions.clone();
     assumptions.remove(&Assumption::NoErrors);
     if !assumptions.is_empty() {
         let message = format!("the samples assume {}", Assumption::summary(&assumptions));
-        let mut notice = Diagnostic::info("puppet-unchecked", message);
+        let mut notice = unchecked(message);
         if !fleet.is_of_module() {
             notice = notice
                 .hint("describe your hosts in `strata-hosts.yaml`, or run `strata fetch hosts`");
@@ -185,7 +189,8 @@ impl Survey {
         let mut survey = Self::default();
         let mut errors = survey.evaluate(fleet.typical().unwrap_or(fleet), host);
         if fleet.has_samples() {
-            // Hidden data or a classifier often fixes an error of the compiler, but hardly one of the agent.
+            // A real host may have data or a classifier that avoids an error of the compiler. So a sample's error stays
+            // one only if the agent raises it, and does so without the assumptions about the typical host too.
             let of_all_hosts = LazyCell::new(|| Self::default().evaluate(fleet, host));
             for error in &mut errors {
                 if error.code != "puppet-agent" || !is_among(error, of_all_hosts.iter()) {
@@ -199,23 +204,21 @@ impl Survey {
         survey
     }
 
-    /// Returns the errors of the host.
+    /// Compiles one host, records what its catalog shows, and returns its errors.
     fn evaluate(&mut self, fleet: &Fleet, host: HostId) -> Vec<Diagnostic> {
         let compiled = match fleet.catalog(host) {
             Ok(compiled) => compiled,
             Err(errors) => {
                 self.lacks_catalog = true;
-                return Vec::from_iter(
-                    errors.into_iter().find(|error| error.severity == Severity::Error),
-                );
+                let first = errors.into_iter().find(|error| error.severity == Severity::Error);
+                return Vec::from_iter(first);
             }
         };
         let is_whole = compiled.catalog.tolerated_errors.is_empty()
             && (fleet.is_typical() || !fleet.has_samples());
         if fleet.tree(host).dialect() == Dialect::Puppet8 && is_whole {
-            self.legacy_facts.extend(
-                upgrade::absent_facts(fleet, host, &compiled).into_iter().map(|fact| (host, fact)),
-            );
+            let absent = upgrade::absent_facts(fleet, host, &compiled);
+            self.legacy_facts.extend(absent.into_iter().map(|fact| (host, fact)));
         }
         let run = fleet.check_run(host, &compiled);
         self.keys.extend(compiled.root_keys());
@@ -224,7 +227,7 @@ impl Survey {
             self.warnings.add(warning, [host]);
         }
         if !fleet.has_samples() {
-            self.trades.push((host, ExportsAndCollectors::of(&catalog)));
+            self.exchanges.push((host, ExportsAndCollectors::of(&catalog)));
         }
         let widest = catalog.blind_spots.iter().max_by_key(|spot| spot.range);
         self.blind_spot = widest.map(|spot| (spot.span, reason_of(&spot.cause)));
@@ -238,7 +241,7 @@ impl Survey {
     fn append(&mut self, other: Self) {
         self.failures.append(other.failures);
         self.warnings.append(other.warnings);
-        self.trades.extend(other.trades);
+        self.exchanges.extend(other.exchanges);
         self.legacy_facts.extend(other.legacy_facts);
         self.keys.extend(other.keys);
         self.blind_spot = self.blind_spot.take().or(other.blind_spot);
@@ -249,34 +252,27 @@ impl Survey {
         self.assumptions.extend(other.assumptions);
     }
 
+    /// Reports the keys that no catalog looks up, or else says why those are unknown.
     fn check_keys(&self, site: &Site, report: &mut Report) {
-        let notice = |label: &str| {
-            Diagnostic::info(
-                "puppet-computed-key",
-                "cannot tell which keys the catalogs leave unread",
-            )
-            .note(label)
-        };
+        let message = "cannot tell which keys the catalogs leave unread";
+        let notice = |reason: &str| Diagnostic::info("puppet-computed-key", message).note(reason);
         if self.lacks_catalog {
             report.notices.push(notice("some hosts do not compile"));
         } else if let Some((place, reason)) = &self.blind_spot {
             report.notices.push(notice(reason).at(*place, "this may read any key"));
         } else if self.empty_catalogs > 0 {
-            report.notices.push(
-                notice("no code declares anything for some hosts")
-                    .hint("pass a node classifier's output with `--classified`"),
-            );
+            let hint = "pass a node classifier's output with `--classified`";
+            report.notices.push(notice("no code declares anything for some hosts").hint(hint));
         } else {
             add_unread(site, &self.keys, report);
         }
     }
 }
 
-/// It makes no fix, because a new host or another program may need the key.
+/// Reports the keys that are not among the `read` ones. They get no fix, as a new host or another program may need them.
 fn add_unread(site: &Site, read: &HashSet<&str>, report: &mut Report) {
-    let is_about_name = |finding: &&Diagnostic| {
-        [Rule::UnusedKey, Rule::UnknownParameter].iter().any(|rule| rule.code() == finding.code)
-    };
+    let is_about_name =
+        |finding: &&Diagnostic| has_rule(finding, &[Rule::UnusedKey, Rule::UnknownParameter]);
     let reported: HashSet<_> = report.findings.iter().filter(is_about_name).map(location).collect();
     for file in site.hierarchy.files_in_use() {
         if file.layer.is_module() || site.code.loads(file.text.name()) {

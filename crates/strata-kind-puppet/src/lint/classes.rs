@@ -1,7 +1,7 @@
 //! `unknown-class`: the data names a class for `include`, and no module has it.
 
 use strata_diagnostics::did_you_mean;
-use strata_site::lint::{Report, Rule};
+use strata_site::lint::{Report, Rule, did_you_mean_or};
 use strata_site::model::source::span;
 
 use super::Focus;
@@ -14,7 +14,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         let key = site.key(key.as_str().into());
         for written in site.definitions(&key).filter(|definition| focus.has_file(definition.file)) {
             for (class, origin) in class_names(&written.entry.value) {
-                // This also leaves out tokens and knockouts.
+                // A token such as `%{role}` or a knockout such as `--web` is not a valid name.
                 if !class.split("::").all(is_module_name)
                     || code.class(&class).is_some()
                     || code.may_hide_class(&class)
@@ -29,14 +29,10 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
                 if !is_proven || site.lacks_module(module) {
                     continue;
                 }
-                let hint = close.map_or_else(
-                    || "remove it, or add the class".to_owned(),
-                    |close| format!("did you mean `{close}`?"),
-                );
+                let hint = did_you_mean_or(close, "remove it, or add the class");
                 let finding = Rule::UnknownClass.finding(format!("there is no class `{class}`"));
-                report
-                    .findings
-                    .push(finding.at(span(origin), "").path(key.name.as_str()).hint(hint));
+                let finding = finding.at(span(origin), "").path(key.name.as_str()).hint(hint);
+                report.findings.push(finding);
             }
         }
     }

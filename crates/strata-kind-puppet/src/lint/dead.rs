@@ -1,17 +1,7 @@
-//! `never-wins` and `redundant`: values that change nothing for any host.
+//! Finds the [dead values](strata_site::lint::dead) of one Hiera key: `never-wins` and `redundant`.
 //!
-//! Each value is tried in each lookup that has it: is the result the same without it? Values are judged
-//! from the top down, each as if the redundant ones above it were already gone. That makes it safe to
-//! remove them all at once. Take a host that reads these three files:
-//!
-//! ```text
-//! nodes/a.yaml     port: 80
-//! roles/web.yaml   port: 443
-//! common.yaml      port: 443
-//! ```
-//!
-//! The node's value is needed. The role's value is replaced by it, and so never wins if the role has no
-//! other host. With a second host that has no file of its own, the role's value is redundant instead.
+//! Each value is tried in each lookup that has it. There is one lookup for each cohort (the hosts that read the
+//! same values of the key) and each merge strategy that the options or the code give the key.
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostic;
@@ -19,7 +9,7 @@ use strata_hiera::index::{Outcome, merge_strategy};
 use strata_hiera::types::UNKNOWN;
 use strata_merge::Strategy;
 use strata_puppet::Merge;
-use strata_site::lint::findings::{finding, is_replaced};
+use strata_site::lint::dead::{self, Effect, Verdict, is_replaced};
 use strata_site::lint::{Report, Rule};
 use strata_site::model::HostId;
 use strata_site::model::source::span;
@@ -37,17 +27,6 @@ const MAX_TRIED: usize = 50;
 
 /// A value in a file, as in [`Link::entry`]. Several levels can read the same one.
 type ValueId = Option<(FileId, usize)>;
-
-/// The effect of a value on one lookup.
-enum Effect {
-    /// It matters, or may do so.
-    Needed,
-    ReplacedBy(Link),
-    /// A higher level has the same value.
-    Repeated,
-    /// A lower level gives the same result.
-    SameAs(Link),
-}
 
 /// One way in which a cohort looks up the key.
 struct Lookup<'a> {
@@ -104,16 +83,16 @@ pub(super) fn check(
         }
         let Some(uses) = uses.remove(&link.entry) else { continue };
         let value = &definition.entry.value;
-        let Some(verdict) = Verdict::of(value, &uses, &removed) else { continue };
+        let Some(verdict) = judge(value, &uses, &removed) else { continue };
         // If an equal value above hides this one, the finding there is enough.
-        if !removed.is_empty() && Verdict::of(value, &uses, &HashSet::new()).is_none() {
+        if !removed.is_empty() && judge(value, &uses, &HashSet::new()).is_none() {
             continue;
         }
         if verdict.rule == Rule::Redundant {
             removed.insert(link.entry);
         }
         if focus.has_file(definition.file) {
-            report.findings.push(verdict.finding(site, definition).path(key.name.as_str()));
+            report.findings.push(finding(site, verdict, definition).path(key.name.as_str()));
         }
     }
 }
@@ -247,7 +226,7 @@ fn leaves_by_keys(value: &Value) -> Vec<(Vec<Key>, &Value)> {
 }
 
 impl Trial<'_> {
-    fn effect(&self) -> Effect {
+    fn effect(&self) -> Effect<Link> {
         if self.lookup.is_merge() { self.in_merge() } else { self.in_first() }
     }
 
@@ -279,7 +258,8 @@ impl Trial<'_> {
         links.iter().copied().filter(move |link| !is_gone(link.entry))
     }
 
-    fn in_first(&self) -> Effect {
+    /// Judges the value in a lookup that takes the first value it finds.
+    fn in_first(&self) -> Effect<Link> {
         let site = self.lookup.site;
         let is_equal = |other: Link| self.lookup.agree(&[self.link], &[other]);
         if let Some(winner) = self.above().find(|link| site.is_certain(*link)) {
@@ -297,7 +277,8 @@ impl Trial<'_> {
         Effect::Needed
     }
 
-    fn in_merge(&self) -> Effect {
+    /// Judges the value by merging the chain with and without it.
+    fn in_merge(&self) -> Effect<Link> {
         let lookup = self.lookup;
         if !lookup.is_tried(self.link)
             || !self.above().chain(self.below()).all(|link| lookup.site.is_certain(link))
@@ -326,58 +307,30 @@ impl Trial<'_> {
     }
 }
 
-/// Why a value is dead.
-struct Verdict {
-    /// `Redundant` or `NeverWins`.
-    rule: Rule,
-    /// The values that hosts get instead.
-    others: Vec<Link>,
+/// Tries a value in all its `uses`: for each cohort that reads it, the lookups and the link to the value.
+fn judge(
+    value: &Value,
+    uses: &[(&[Lookup<'_>], Link)],
+    removed: &HashSet<ValueId>,
+) -> Option<Verdict<Link>> {
+    let has_unknown_options = uses.iter().any(|(lookups, _)| lookups.is_empty());
+    if has_unknown_options {
+        return None;
+    }
+    Verdict::of(uses.iter().flat_map(|&(lookups, link)| {
+        lookups.iter().map(move |lookup| Trial { lookup, link, value, removed }.effect())
+    }))
 }
 
-impl Verdict {
-    /// Returns `None` if some lookup needs the value, or if a higher level merely repeats it.
-    fn of(
-        value: &Value,
-        uses: &[(&[Lookup<'_>], Link)],
-        removed: &HashSet<ValueId>,
-    ) -> Option<Self> {
-        let mut lower = Vec::new();
-        let mut higher = Vec::new();
-        let mut is_repeated = false;
-        for &(lookups, link) in uses {
-            if lookups.is_empty() {
-                return None;
-            }
-            for lookup in lookups {
-                let trial = Trial { lookup, link, value, removed };
-                match trial.effect() {
-                    Effect::Needed => return None,
-                    Effect::SameAs(other) => lower.push(other),
-                    Effect::ReplacedBy(other) => higher.push(other),
-                    Effect::Repeated => is_repeated = true,
-                }
-            }
-        }
-        if !lower.is_empty() {
-            Some(Self { rule: Rule::Redundant, others: lower })
-        } else if is_repeated {
-            None
-        } else {
-            Some(Self { rule: Rule::NeverWins, others: higher })
-        }
+fn finding(site: &Site, verdict: Verdict<Link>, definition: Definition<'_>) -> Diagnostic {
+    let Verdict { rule, mut others } = verdict;
+    others.sort_unstable_by_key(|link| link.entry);
+    others.dedup_by_key(|link| link.entry);
+    let others = others.iter().filter_map(|link| site.definition(*link));
+    let others: Vec<_> = others.map(|other| other.entry.key_origin).collect();
+    let mut finding = dead::finding(rule, definition.entry, &others);
+    if rule == Rule::Redundant {
+        finding.fix = fix::remove(definition.file, definition.entry);
     }
-
-    fn finding(self, site: &Site, definition: Definition<'_>) -> Diagnostic {
-        let Self { rule, mut others } = self;
-        let Definition { file, entry, .. } = definition;
-        others.sort_unstable_by_key(|link| link.entry);
-        others.dedup_by_key(|link| link.entry);
-        let others = others.iter().filter_map(|link| site.definition(*link));
-        let mut finding =
-            finding(rule, entry, &others.map(|other| other.entry.key_origin).collect::<Vec<_>>());
-        if rule == Rule::Redundant {
-            finding.fix = fix::remove(file, entry);
-        }
-        finding
-    }
+    finding
 }

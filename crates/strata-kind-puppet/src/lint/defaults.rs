@@ -15,12 +15,11 @@ use crate::Site;
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     // Following all declarations takes long, and most sites have no such default.
-    let declared = LazyCell::new(|| missing_value::declared_classes(site));
+    let declared = LazyCell::new(|| missing_value::declared::classes(site));
     for found in focus.own_code(site).map(|file| &file.found) {
         let classes = found.classes.iter().map(|class| (class, true));
-        for (definition, is_class) in
-            classes.chain(found.defined_types.iter().map(|defined| (defined, false)))
-        {
+        let defined_types = found.defined_types.iter().map(|defined| (defined, false));
+        for (definition, is_class) in classes.chain(defined_types) {
             for parameter in &definition.parameters {
                 let Some(mut finding) = mismatch(site, &definition.name, parameter) else {
                     continue;
@@ -28,7 +27,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
                 if !is_class || missing_value::may_be_set(site, &definition.name, parameter) {
                     finding.severity = Severity::Warning;
                     finding = finding.note("Puppet fails wherever nothing else sets the parameter");
-                } else if !declared.contains(&definition.name) {
+                } else if !declared.contains_key(&definition.name) {
                     finding.severity = Severity::Warning;
                     finding = finding
                         .note("no host is known to have the class; Puppet fails for any that does");
@@ -41,8 +40,8 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
 
 fn mismatch(site: &Site, owner: &str, parameter: &Parameter) -> Option<Diagnostic> {
     let (ty, default) = parameter.ty.as_ref().zip(parameter.default.as_ref())?;
-    let problems =
-        site.code.aliases.check(&ty.text, &strata_puppet::constant(&default.text)?).problems;
+    let value = strata_puppet::constant(&default.text)?;
+    let problems = site.code.aliases.check(&ty.text, &value).problems;
     let Mismatch { expected, found, .. } =
         problems.into_iter().find(|problem| problem.is_enforced)?.mismatch;
     let key = format!("{owner}::{}", parameter.name);

@@ -1,4 +1,6 @@
-//! `duplicate-key`, `ignored-data`, and the other things that the readers notice.
+//! Turns the messages of the YAML, JSON and HOCON readers into findings, such as `duplicate-key`.
+//!
+//! It also reports `ignored-data`: a second YAML document, and encrypted values in a level that does not decrypt.
 
 use std::sync::Arc;
 
@@ -6,7 +8,6 @@ use hashbrown::HashSet;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_hiera::index::{LOOKUP_OPTIONS, Reader};
-use strata_site::lint::findings::rule_of;
 use strata_site::lint::{Report, Rule, location, withhold};
 use strata_site::model::source::{offset, span};
 use strata_value::secret_content::ENCRYPTED;
@@ -33,9 +34,9 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     }
 }
 
-/// Reports an error that makes a file unreadable. The reader stops at the first date; this finds all.
+/// Reports an error that makes a file unreadable. Puppet refuses unquoted dates; the reader names the first, and this all.
 pub(super) fn of_error(site: &Site, error: &Diagnostic) -> Vec<Diagnostic> {
-    let rule = rule_of(error).unwrap_or(Rule::Syntax);
+    let rule = Rule::for_reader_message(error).unwrap_or(Rule::Syntax);
     let finding = rule.adopt(error.clone());
     if rule != Rule::YamlSurprise {
         return vec![finding];
@@ -56,9 +57,10 @@ pub(super) fn of_error(site: &Site, error: &Diagnostic) -> Vec<Diagnostic> {
 
 /// Turns a warning about a whole file, such as `hiera.yaml`, into a finding if a rule covers it.
 pub(super) fn of_notice(site: &Site, warning: &Diagnostic) -> Option<Diagnostic> {
-    if let Some(rule) = rule_of(warning) {
+    if let Some(rule) = Rule::for_reader_message(warning) {
         return Some(rule.adopt(warning.clone()));
     }
+    // The warning may be about a second YAML document.
     let (file, at) = site.sources().resolve(location(warning))?;
     // Parsing marks a file as data, which would hide the values of hiera.yaml in excerpts.
     let copy = SourceFile::new(file.name(), Arc::clone(file.text()));
@@ -75,8 +77,9 @@ fn decrypted_files<'s>(site: &'s Site, focus: Focus<'_>) -> HashSet<&'s str> {
     focus.files(site).filter(decrypts).map(|file| file.text.name()).collect()
 }
 
+/// Turns a reader's warning about a data file into a finding. A duplicate key gets a fix.
 fn of_warning(site: &Site, file: &DataFile, warning: &Diagnostic) -> Diagnostic {
-    let rule = rule_of(warning).unwrap_or(Rule::YamlSurprise);
+    let rule = Rule::for_reader_message(warning).unwrap_or(Rule::YamlSurprise);
     let root = file.outline().root(offset(&file.text, location(warning)));
     let mut finding = rule.adopt(warning.clone());
     finding.path = root.map(|key| key.to_string());
@@ -107,6 +110,7 @@ fn is_secret_name(site: &Site, file: &DataFile, root: Key, at: usize) -> bool {
     is_nested && (is_secret_by_content || secrets.of_key(root))
 }
 
+/// Reports a second YAML document, given where it starts and where its data does.
 fn later_data((start, data): (Span, Span)) -> Diagnostic {
     let finding = Rule::IgnoredData
         .finding("the data from here on is ignored")
@@ -118,7 +122,9 @@ fn later_data((start, data): (Span, Span)) -> Diagnostic {
     finding.label(data, "no host gets this").hint("remove the `---` to combine the documents")
 }
 
-/// The label of each finding is at its level, so that they can be [joined](super::join_variables).
+/// Reports the encrypted values of a file that no level decrypts.
+///
+/// Each finding has a label at the level, by which [`join_variables`](super::join_variables) joins them.
 fn not_decrypted(site: &Site, file: &DataFile) -> Vec<Diagnostic> {
     let hierarchy = &site.hierarchy;
     let id = hierarchy.files.iter().position(|other| std::ptr::eq(other, file));

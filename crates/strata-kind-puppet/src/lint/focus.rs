@@ -1,4 +1,4 @@
-//! Narrows a run to what can have a finding in one file.
+//! Narrows a run of lint to what can have a finding in one file, so that an editor gets its answer quickly.
 //!
 //! A rule still reads the whole site to reach its verdict. It only skips the files and keys whose
 //! findings would be shown elsewhere. Take this file:
@@ -31,25 +31,18 @@ pub(super) enum Focus<'a> {
 }
 
 impl Focus<'_> {
+    fn has_name(self, name: &str) -> bool {
+        self == Self::Site || self == Focus::File(name)
+    }
+
     pub(super) fn has_file(self, file: &DataFile) -> bool {
-        match self {
-            Self::Site => true,
-            Self::File(name) => file.text.name() == name,
-        }
+        self.has_name(file.text.name())
     }
 
     /// Lists the files in focus that are the site's own code.
     pub(super) fn own_code(self, site: &Site) -> impl Iterator<Item = &CodeFile> {
-        let is_in_focus = move |file: &&CodeFile| match self {
-            Self::Site => true,
-            Self::File(name) => file.place.path == name,
-        };
-        site.code
-            .files
-            .iter()
-            .map(|file| &**file)
-            .filter(is_in_focus)
-            .filter(|file| !file.place.is_external)
+        let files = site.code.files.iter().map(|file| &**file);
+        files.filter(move |file| self.has_name(&file.place.path) && !file.place.is_external)
     }
 
     pub(super) fn has_finding(self, site: &Site, finding: &Diagnostic) -> bool {

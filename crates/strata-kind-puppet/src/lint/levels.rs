@@ -12,6 +12,8 @@ use super::documents::{of_error, of_notice};
 use crate::Site;
 use crate::hierarchy::{Absent, absent};
 
+const SILENT: &str = "findings that its data could change are not reported";
+
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     let hierarchy = &site.hierarchy;
     let of_failures = hierarchy.failures.iter().flat_map(|failure| &failure.errors);
@@ -36,6 +38,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
 }
 
 /// Reports a warning about a whole file as a finding if a rule covers it, and otherwise as a notice.
+/// `is_one_string` says that YAML has read the file as a string, not as a map.
 fn add_warning(site: &Site, warning: &Diagnostic, is_one_string: bool, report: &mut Report) {
     if let Some(finding) = of_notice(site, warning) {
         report.findings.push(finding);
@@ -88,8 +91,6 @@ fn add_absent(site: &Site, absent: &Absent, report: &mut Report) {
         report.findings.push(Rule::Syntax.adopt(notice).hint(hint));
     }
 }
-
-const SILENT: &str = "findings that its data could change are not reported";
 
 fn cannot_run(level: &Level) -> Diagnostic {
     let (function, span) = level.function();

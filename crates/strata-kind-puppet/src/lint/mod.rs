@@ -4,12 +4,12 @@
 //! facts is one host whose variables are all unknown, so the rules need no second mode for it.
 //!
 //! The rules run first, each on its own. Then `overlap` joins findings that have one cause, `allow` drops
-//! those that the user accepts, `fix::doubt` withholds unsafe fixes, and the judge of secrets hides excerpts.
+//! those that the user accepts, `fix::doubt` withholds unsafe fixes, and excerpts with secrets are hidden.
 
 mod allow;
 mod catalogs;
 mod classes;
-pub mod dead;
+mod dead;
 mod defaults;
 mod documents;
 mod fix;
@@ -34,7 +34,7 @@ use strata_diagnostics::{Diagnostic, Severity};
 use strata_files::OldAndNew;
 use strata_files::path::clean;
 use strata_hiera::Layer;
-use strata_site::lint::{Report, Rule, Settings, location};
+use strata_site::lint::{Report, Rule, Settings, has_rule, location};
 use strata_site::model::parallel;
 
 use crate::code::puppetfile;
@@ -109,6 +109,7 @@ impl Site {
         self.finish(report, focus, settings)
     }
 
+    /// Filters, joins and sorts the findings of all rules.
     fn finish(&self, mut report: Report, focus: Focus<'_>, settings: &Settings) -> Report {
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|finding| {
@@ -181,7 +182,7 @@ impl Site {
     }
 
     fn is_wanted(&self, finding: &Diagnostic, settings: &Settings) -> bool {
-        if settings.ignore.iter().any(|rule| rule.code() == finding.code) {
+        if has_rule(finding, &settings.ignore) {
             return false;
         }
         // In other people's modules, only errors and effects on hosts are worth the user's time.
@@ -205,8 +206,8 @@ impl Site {
 
 /// Whether a finding comes from the evaluation of hosts.
 fn is_about_hosts(finding: &Diagnostic) -> bool {
-    matches!(
-        Rule::named(finding.code),
-        Some(Rule::FailingHost | Rule::LegacyFact | Rule::Upgrade | Rule::SensitiveInString)
+    has_rule(
+        finding,
+        &[Rule::FailingHost, Rule::LegacyFact, Rule::Upgrade, Rule::SensitiveInString],
     )
 }

@@ -33,13 +33,11 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         return;
     }
     let environment = site.code.environment();
-    let of_files = parallel::map_deep(&places, |place| {
-        place
-            .language
-            .map(|language| environment.unknown_names(&place.path, place.name.as_deref(), language))
+    let of_files = parallel::map_deep(&places, |place| match place.language {
+        Some(language) => environment.unknown_names(&place.path, place.name.as_deref(), language),
+        None => Vec::new(),
     });
-    let all = of_files.into_iter().flatten().flatten();
-    for unknown in all {
+    for unknown in of_files.into_iter().flatten() {
         let own = match unknown.kind {
             NameKind::Attribute | NameKind::ClassParameter => {
                 missing_value::in_declaration(site, unknown, &report.findings)
@@ -50,10 +48,9 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     }
 }
 
-fn finding(
-    site: &Site,
-    UnknownName { kind, name, mut error, .. }: UnknownName,
-) -> Option<Diagnostic> {
+/// Gives an unknown name its rule. Returns `None` if the name may exist on the server.
+fn finding(site: &Site, unknown: UnknownName) -> Option<Diagnostic> {
+    let UnknownName { kind, name, mut error, .. } = unknown;
     let code = &site.code;
     let rule = match kind {
         // The server often has more modules than the repository lists. A diff can tell a new use from those.
@@ -66,17 +63,15 @@ fn finding(
                 .map(|close| format!("did you mean `{close}`?"));
             Rule::UnknownClass
         }
+        // A function or a type without `::` can come from any module.
         NameKind::Global => {
             if site.may_lack_plugin(&name) {
                 return None;
             }
-            error.hint.get_or_insert_with(|| {
-                "check its name, or add its module to the module path".to_owned()
-            });
-            return Some(Diagnostic {
-                severity: Severity::Warning,
-                ..Rule::UnknownName.adopt(error)
-            });
+            let hint = "check its name, or add its module to the module path";
+            error.hint.get_or_insert_with(|| hint.to_owned());
+            let finding = Rule::UnknownName.adopt(error);
+            return Some(Diagnostic { severity: Severity::Warning, ..finding });
         }
         NameKind::Variable if may_be_of_host(site, &name) => return None,
         NameKind::Variable | NameKind::ClassVariable => {
@@ -93,7 +88,7 @@ fn finding(
     Some(rule.adopt(error))
 }
 
-/// Exports of facts often leave out the legacy ones.
+/// Whether a variable may be a fact, or be set for the whole host. Exports of facts often leave out the legacy ones.
 fn may_be_of_host(site: &Site, name: &str) -> bool {
     let top = format!("::{name}");
     BUILT_IN.contains(&name)

@@ -1,11 +1,12 @@
-//! The entries of `lookup_options`: invalid ones, those without effect, and `unused-option`.
+//! Checks the entries of `lookup_options`. An invalid one is `syntax`, one with a setting that has no effect is
+//! `merge-conflict`, and one that matches no key is `unused-option`.
 
 use std::cell::LazyCell;
 
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Severity};
 use strata_hiera::index::{LOOKUP_OPTIONS, OptionsEntry};
-use strata_site::lint::{Report, Rule};
+use strata_site::lint::{Report, Rule, did_you_mean_or};
 use strata_site::model::source::span;
 use strata_value::Key;
 
@@ -13,7 +14,7 @@ use super::Focus;
 use crate::Site;
 use crate::hierarchy::SourceId;
 
-/// What the keys in the data match. A file that no host reads counts too: it has a finding of its own.
+/// Tells which entries match a key in the data. A file that no host reads counts too: it has a finding of its own.
 struct Matches<'s> {
     site: &'s Site,
     /// The keys that are written somewhere, but are not in the index.
@@ -93,8 +94,7 @@ fn may_hide_match(site: &Site, source: SourceId, pattern: &OptionsEntry) -> bool
 
 fn unused(site: &Site, entry: &OptionsEntry, matches: &Matches<'_>) -> Diagnostic {
     let name = entry.written().key.to_string();
-    let is_read = site.code.parameter(&name).is_some()
-        || site.code.lookups(&name).iter().any(|(_, is_exact)| *is_exact);
+    let is_read = site.code.parameter(&name).is_some() || site.code.calls.spell_out(&name);
     let hint = if entry.exact_key().is_none() {
         "correct the pattern, or remove the entry".to_owned()
     } else if name.contains(['*', '$', '(', '[']) {
@@ -105,10 +105,8 @@ fn unused(site: &Site, entry: &OptionsEntry, matches: &Matches<'_>) -> Diagnosti
         format!("options apply to whole keys: use `{root}`")
     } else if is_read {
         "remove the entry, or keep it for later with `# strata: allow(unused-option)`".to_owned()
-    } else if let Some(close) = site.similar_key(&name) {
-        format!("did you mean `{close}`?")
     } else {
-        "correct the name, or remove the entry".to_owned()
+        did_you_mean_or(site.similar_key(&name), "correct the name, or remove the entry")
     };
     Rule::UnusedOption
         .finding(format!("the options for `{name}` match no key in the data"))

@@ -6,7 +6,7 @@
 
 use strata_codec::yaml::{Outline, WrittenEntry};
 use strata_diagnostics::{Diagnostic, SourceFile};
-use strata_site::lint::Rule;
+use strata_site::lint::{Rule, has_rule};
 use strata_site::secrets::{Secrets, content, hide_in_message, suggests_secret, texts_in};
 
 use crate::Site;
@@ -28,9 +28,9 @@ impl Site {
         }
     }
 
-    /// Whether the excerpts of one of its findings need no mask. `names` are those of the site file.
+    /// Whether the excerpts of a finding need no mask. `names` are the names of secrets in the site file.
     pub(crate) fn has_ordinary_values(&self, finding: &Diagnostic, names: &Secrets) -> bool {
-        if !RULES_ABOUT_VALUES.iter().any(|rule| rule.code() == finding.code) {
+        if !has_rule(finding, &RULES_ABOUT_VALUES) {
             return false;
         }
         let labels = finding.primary.iter().chain(&finding.labels);
@@ -46,15 +46,13 @@ impl Site {
         })
     }
 
+    /// Whether nothing suggests a secret on the line with this `number`.
     fn is_ordinary(&self, file: &SourceFile, number: usize, names: &Secrets) -> bool {
         if !file.hides_values() {
             return true;
         }
-        let Some(data) =
-            self.hierarchy.by_path.get(file.name()).map(|id| &self.hierarchy.files[*id])
-        else {
-            return false;
-        };
+        let Some(&id) = self.hierarchy.by_path.get(file.name()) else { return false };
+        let data = &self.hierarchy.files[id];
         let Some((start, line)) = file.line_start(number).zip(file.line(number)) else {
             return false;
         };
@@ -64,22 +62,21 @@ impl Site {
         }
         // These are the entries on the line, and those around it.
         let outline = data.outline();
-        let entries: Vec<_> = outline
-            .entries
-            .iter()
-            .filter(|entry| entry.key.start < start + line.len() && start <= entry.end)
-            .collect();
+        let end = start + line.len();
+        let is_on_line = |entry: &&WrittenEntry| entry.key.start < end && start <= entry.end;
+        let entries: Vec<_> = outline.entries.iter().filter(is_on_line).collect();
         let secrets = self.secrets();
-        !entries.is_empty()
-            && entries.iter().all(|entry| {
-                let Some(key) = entry.name else { return false };
-                let name = key.to_string();
-                let has_secret = |value| secrets.mark(key, value).contains_marks();
-                let is_secret_root = entry.parent.is_none()
-                    && (secrets.of_key_in(data, key) || data.map.get(key).is_none_or(has_secret));
-                let path = path_of(outline, entry);
-                !is_secret_root && !suggests_secret(&name) && !names.at_path(&path).is_suspect()
-            })
+        let is_ordinary_entry = |entry: &&WrittenEntry| {
+            let Some(key) = entry.name else { return false };
+            let has_secret = |value| secrets.mark(key, value).contains_marks();
+            let is_secret_root = entry.parent.is_none()
+                && (secrets.of_key_in(data, key) || data.map.get(key).is_none_or(has_secret));
+            let may_be_secret = is_secret_root
+                || suggests_secret(&key.to_string())
+                || names.at_path(&path_of(outline, entry)).is_suspect();
+            !may_be_secret
+        };
+        !entries.is_empty() && entries.iter().all(is_ordinary_entry)
     }
 }
 

@@ -7,9 +7,11 @@
 //! For example, `port: "%{facts.prot}"` gets `undefined-fact`, and also `unused-key` if nothing reads it.
 //! The user sees the first, with the note "also, nothing reads `port`".
 
+use std::collections::BTreeMap;
+
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Span, count};
-use strata_site::lint::{Joined, Rule, location};
+use strata_site::lint::{Joined, Rule, has_rule, location};
 
 use crate::Site;
 
@@ -57,23 +59,21 @@ pub(super) fn join(site: &Site, mut findings: Vec<Diagnostic>) -> Vec<Joined> {
 /// Call it last, so that each filter and each `allow` comment has seen its own place.
 pub fn join_variables(findings: &mut Vec<Diagnostic>) {
     join_ciphertexts(findings);
-    let mut firsts: HashMap<(String, Option<String>), usize> = HashMap::new();
-    let mut counts: Vec<usize> = Vec::new();
+    // For each message and hint, the position of its first finding and the number of all.
+    let mut variables = BTreeMap::new();
     for finding in std::mem::take(findings) {
-        let is_joined = finding.code == Rule::UndefinedFact.code() && !finding.hide_source;
-        let identity = (finding.message.clone(), finding.hint.clone());
-        let at = if is_joined {
-            *firsts.entry(identity).or_insert(findings.len())
-        } else {
-            findings.len()
-        };
-        let Some(first) = findings.get_mut(at) else {
+        if finding.code != Rule::UndefinedFact.code() || finding.hide_source {
             findings.push(finding);
-            counts.push(1);
+            continue;
+        }
+        let identity = (finding.message.clone(), finding.hint.clone());
+        let (position, tokens) = variables.entry(identity).or_insert((findings.len(), 0));
+        *tokens += 1;
+        let Some(first) = findings.get_mut(*position) else {
+            findings.push(finding);
             continue;
         };
-        counts[at] += 1;
-        if counts[at] <= MAX_SHOWN {
+        if *tokens <= MAX_SHOWN {
             *first = first.clone().label(location(&finding), "also here");
         }
         // Keep what the finding has taken over from other rules.
@@ -82,11 +82,12 @@ pub fn join_variables(findings: &mut Vec<Diagnostic>) {
         first.notes.extend(new_notes);
         first.severity = first.severity.min(finding.severity);
     }
-    for (finding, tokens) in findings.iter_mut().zip(counts).filter(|(_, tokens)| *tokens > 1) {
-        finding.notes.push(format!("{tokens} tokens use it"));
+    for (position, tokens) in variables.into_values().filter(|(_, tokens)| *tokens > 1) {
+        findings[position].notes.push(format!("{tokens} tokens use it"));
     }
 }
 
+/// Keeps only the first finding about each level that does not decrypt.
 fn join_ciphertexts(findings: &mut Vec<Diagnostic>) {
     // For each level, the position of its first finding and the number of the others.
     let mut levels: HashMap<Span, (usize, usize)> = HashMap::new();
@@ -111,23 +112,21 @@ fn join_ciphertexts(findings: &mut Vec<Diagnostic>) {
 fn subject(finding: &Diagnostic) -> String {
     // The first two are not about the entry at which they are shown. An exposed secret must not be a
     // mere note of another finding.
-    let stands_alone = matches!(
-        Rule::named(finding.code),
-        Some(
-            Rule::UnknownModule
-                | Rule::MissingValue
-                | Rule::PlaintextSecret
-                | Rule::DamagedSecret
-                | Rule::UnknownClass
-                | Rule::FailingHost
-        )
-    );
+    const STAND_ALONE: [Rule; 6] = [
+        Rule::UnknownModule,
+        Rule::MissingValue,
+        Rule::PlaintextSecret,
+        Rule::DamagedSecret,
+        Rule::UnknownClass,
+        Rule::FailingHost,
+    ];
     match &finding.path {
-        Some(key) if !stands_alone => key.clone(),
+        Some(key) if !has_rule(finding, &STAND_ALONE) => key.clone(),
         _ => finding.message.clone(),
     }
 }
 
+/// Makes a finding stand for an `other` one too.
 fn cover(joined: &mut Joined, other: Diagnostic) {
     let finding = &mut joined.finding;
     finding.severity = finding.severity.min(other.severity);

@@ -18,6 +18,7 @@ pub(super) fn check(catalog: &Catalog) -> Vec<Diagnostic> {
     findings
 }
 
+/// Reports the attributes that got the placeholder instead of a secret, as from `"pw=${secret}"`.
 fn placeholders(catalog: &Catalog) -> Vec<Diagnostic> {
     let declarers: HashSet<_> =
         catalog.resources.iter().filter_map(|resource| resource.declared_by).collect();
@@ -52,8 +53,9 @@ fn has_placeholder(value: &Value) -> bool {
     }
 }
 
+/// Reports the fragments whose `target` is no `concat` of the host.
 fn stray_fragments(catalog: &Catalog) -> Vec<Diagnostic> {
-    // A part that Strata has not run may have the file.
+    // Code that Strata has not run may declare the `concat`.
     let is_whole = catalog.tolerated_errors.is_empty()
         && !catalog.gaps.iter().any(|gap| gap.collects.is_none_or(concat::may_declare_file));
     if !is_whole {
@@ -69,7 +71,7 @@ fn stray_fragments(catalog: &Catalog) -> Vec<Diagnostic> {
         {
             continue;
         }
-        // Users write the defined type around it.
+        // Report the `concat::fragment` that the user wrote, not the resource inside it.
         let outer = fragment.declared_by.map(|at| &catalog.resources[at]);
         let written =
             outer.filter(|resource| resource.ty == "Concat::Fragment").unwrap_or(fragment);

@@ -31,11 +31,9 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
                 if decrypts {
                     findings.extend(damaged(leaf).or_else(|| text_after_secret(leaf)));
                 }
-                report.findings.extend(
-                    findings
-                        .into_iter()
-                        .map(|finding| finding.at(span(leaf.origin()), "").path(key)),
-                );
+                for finding in findings {
+                    report.findings.push(finding.at(span(leaf.origin()), "").path(key));
+                }
             }
         }
     }
@@ -73,19 +71,16 @@ pub(super) fn is_behind_wrong_token(site: &Site, file: &str) -> bool {
     false
 }
 
+/// Reports a string that has `${lookup('a')}` instead of `%{lookup('a')}`.
 fn wrong_token(leaf: &Value) -> Option<Diagnostic> {
-    let function = leaf.as_str()?.split("${").skip(1).find_map(|rest| {
-        let (name, arguments) = rest.trim_start().split_once('(')?;
-        FUNCTIONS
-            .into_iter()
-            .find(|function| *function == name && arguments.starts_with(['"', '\'']))
-    })?;
-    let finding = Rule::WrongToken.finding(format!("`${{{function}(…)}}` stays as it is"));
-    Some(
-        finding
-            .note("`${…}` interpolates in Puppet code, but not in data")
-            .hint(format!("write `%{{{function}(…)}}`")),
-    )
+    let tokens = leaf.as_str()?.split("${").skip(1);
+    let (function, _) = tokens
+        .filter_map(|token| token.trim_start().split_once('('))
+        .find(|(name, arguments)| FUNCTIONS.contains(name) && arguments.starts_with(['"', '\'']))?;
+    let finding = Rule::WrongToken
+        .finding(format!("`${{{function}(…)}}` stays as it is"))
+        .note("`${…}` interpolates in Puppet code, but not in data");
+    Some(finding.hint(format!("write `%{{{function}(…)}}`")))
 }
 
 fn damaged(leaf: &Value) -> Option<Diagnostic> {
@@ -94,7 +89,7 @@ fn damaged(leaf: &Value) -> Option<Diagnostic> {
     Some(finding.hint("restore it from git, or encrypt the secret again").hide_source())
 }
 
-/// hiera-eyaml decrypts each block in a string, keeps the text around it, and drops one final line break.
+/// Reports stray text after `ENC[…]`. hiera-eyaml keeps the text around a block, apart from one final line break.
 ///
 /// People use that to build a value such as `user:ENC[…]@db`. So this looks only at a string that starts with a block.
 fn text_after_secret(leaf: &Value) -> Option<Diagnostic> {
@@ -115,7 +110,7 @@ fn text_after_secret(leaf: &Value) -> Option<Diagnostic> {
     Some(finding.hint("remove the text, including any space").hide_source())
 }
 
-/// Takes the text after `ENC[`. The form of a block is that of `EncHieraTokenType` in hiera-eyaml.
+/// Says what is wrong with a block, given the text after `ENC[`. Its form is that of `EncHieraTokenType` in hiera-eyaml.
 fn damage(rest: &str) -> Option<&'static str> {
     let Some((block, _)) = rest.split_once(']') else {
         return Some("has no closing `]`, so hosts get it undecrypted");

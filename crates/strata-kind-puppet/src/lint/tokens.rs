@@ -1,4 +1,4 @@
-//! `undefined-fact`, and `syntax` for the tokens in values.
+//! Checks the `%{…}` tokens in paths and values: `undefined-fact` if no host has the variable, `syntax` if malformed.
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, did_you_mean};
@@ -60,10 +60,10 @@ fn undefined_in(site: &Site, tokens: &Tokens, known: &mut Undefined) -> Vec<Diag
     findings
 }
 
-/// Refuses a key whose references multiply past the limit. A lookup would first do all the work.
+/// Reports a key whose references multiply past the limit. It counts them, because a lookup would first do all the work.
 pub(super) fn too_many(site: &Site, key: &IndexedKey) -> Option<Diagnostic> {
     let name = key.name.root();
-    let written = key.values.iter().find_map(|link| site.definition(*link))?;
+    let written = site.definitions(key).next()?;
     has_too_many_tokens(site, name, Counted::Cheapest).then(|| {
         Rule::Syntax
             .finding(format!("the lookup of `{name}` resolves more than {MAX_TOKENS} tokens"))
@@ -80,6 +80,7 @@ fn looks_accidental(key: Key, tokens: &Tokens) -> bool {
         && !tokens.variables.iter().any(|used| used.name.starts_with("facts."))
 }
 
+/// Makes the finding for a variable, without a location, if all hosts lack it.
 fn undefined(site: &Site, variable: &str) -> Option<Diagnostic> {
     if !site.hosts.all_lack(variable) {
         return None;

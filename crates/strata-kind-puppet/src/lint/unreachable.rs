@@ -55,6 +55,7 @@ fn for_no_host(level: &Level) -> Diagnostic {
         .hint("rename or remove the file, or add the facts of a host that reads it")
 }
 
+/// Reports a file that no path of any level matches, and suggests a name that one does.
 fn unnamed(site: &Site, path: &str) -> Diagnostic {
     let mut candidates = Vec::new();
     for level in site.hierarchy.levels.iter() {

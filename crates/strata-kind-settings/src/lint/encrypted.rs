@@ -34,12 +34,12 @@ pub(crate) fn files_in(top: &str) -> Vec<String> {
     found
 }
 
-/// The extension need not be the last, as in `.env.live` and `db.yaml.enc`.
+/// Whether a name has an extension that `sops` knows. It need not be the last, as in `.env.live` and `db.yaml.enc`.
 fn has_format(name: &str) -> bool {
     name.split('.').skip(1).any(|extension| FORMATS.contains(&extension))
 }
 
-/// Adds the findings of those `files` that are no layers. Returns the number that it has checked.
+/// Adds the findings of the `files` that are not layers. Returns the number that it has checked.
 pub(super) fn check(files: &[String], fleet: &LayeredFleet, report: &mut Report) -> usize {
     if files.is_empty() {
         return 0;

@@ -1,4 +1,6 @@
-//! Finds the reasons to keep a redundant value that only other readers of the files have.
+//! Gives the reasons why `--fix` must keep a redundant value of plain settings.
+//!
+//! Another program reads these files, and may see a difference between two values where Strata sees none.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +15,7 @@ use crate::conventions::convention_of_layer;
 use crate::fleet::SettingsForm;
 use crate::spelling::difference;
 
-/// Another program reads plain settings, and may see a difference where Strata sees none.
+/// Compares an entry with the equal values below it as other readers would, such as `yes` with `true`.
 pub(crate) fn of_other_readers(
     doubts: &Doubts<'_>,
     entry: &LayerEntry<'_>,
@@ -58,7 +60,7 @@ fn layers_below(doubts: &Doubts<'_>, layer: LayerId) -> BTreeSet<LayerId> {
     below
 }
 
-/// Returns the text of an unquoted scalar, unless every reader takes it as a string.
+/// Returns the text of an unquoted scalar. Returns `None` if its spelling does not matter, as all readers see a string.
 fn spelling<'d>(doubts: &'d Doubts<'_>, layer: LayerId, value: &Value) -> Option<&'d str> {
     if value.as_map().is_some() || value.as_seq().is_some() {
         return None;
@@ -87,6 +89,7 @@ fn starts_like_date(text: &str) -> bool {
     year.len() == 4 && year.bytes().all(|byte| byte.is_ascii_digit())
 }
 
+/// Keeps all values of a profile of Spring.
 pub(super) fn of_profile(fleet: &LayeredFleet, layer: LayerId) -> Option<&'static str> {
     let is_spring = convention_of_layer(fleet, layer) == Some(Convention::Spring);
     is_spring.then_some("Spring may combine this profile with one that sets another value")

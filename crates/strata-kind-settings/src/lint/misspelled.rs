@@ -1,4 +1,4 @@
-//! Finds the key of the base that a new key is probably meant as.
+//! Helps with `misspelled-key`: an environment sets a key that the files below it lack, but they have a similar one.
 //!
 //! An environment may add any key, so only a very near one counts: `timout` for `timeout`, or `logLevel` for
 //! `log_level`. People also number names on purpose, as in `kafka1` and `zone_b`.
@@ -9,8 +9,7 @@ use strata_diagnostics::SourceFile;
 use strata_files::{Files, escape_glob, path};
 use strata_value::{Entry, Key, Map};
 
-/// The keys of a map in which misspelled ones are looked for. A larger map is skipped with a
-/// note: it is a table of names, which may be as near as they like.
+/// A map with more keys is skipped with a note. It is a table of names, which may be similar on purpose.
 pub(super) const MAX_KEYS: usize = 1000;
 
 /// Shorter names are too often one letter from another word, as `url` is from `uri`.
@@ -18,17 +17,21 @@ const MIN_LENGTH: usize = 4;
 
 /// Returns an entry of `below` that `own` does not override, and whose key is nearly `key`.
 pub(super) fn meant<'m>(key: Key, own: &Map, below: &'m Map) -> Option<&'m Entry> {
-    let name = key.as_str().filter(|_| below.len() <= MAX_KEYS)?;
+    if below.len() > MAX_KEYS {
+        return None;
+    }
+    let name = key.as_str()?;
     let is_meant = |entry: &&Entry| entry.key.as_str().is_some_and(|other| is_near(name, other));
     below.iter().filter(is_meant).find(|entry| own.get(entry.key).is_none())
 }
 
+/// Whether two names differ only in case and separators, or by one typo in a word that is long enough.
 fn is_near(one: &str, other: &str) -> bool {
     let [one_letters, other_letters] = [one, other].map(letters);
     if one_letters == other_letters {
         return one_letters.len() > 1;
     }
-    // `app_key` and `api_key` are as far apart as `app` and `api`.
+    // If only one word differs, only its length counts: `app_key` and `api_key` are as far apart as `app` and `api`.
     let [one_words, other_words] = [one, other].map(words);
     let length = match difference(&one_words, &other_words) {
         ([a], [b]) if a.trim_end_matches('s') == "http" && b.starts_with("http") => return false,
@@ -43,6 +46,7 @@ fn is_near(one: &str, other: &str) -> bool {
         ([_], [_]) => length > MIN_LENGTH,
         _ => false,
     };
+    // A word of one letter numbers a name, as in `zone_a` and `zone_b`.
     let single_letters = |words: Vec<String>| words.into_iter().filter(|word| word.len() == 1);
     is_typo && single_letters(one_words).eq(single_letters(other_words))
 }
@@ -77,7 +81,8 @@ fn words(name: &str) -> Vec<String> {
         .collect()
 }
 
-/// The places that show a key to be real although the base does not set it: its comments, and the templates of its chart.
+/// The comments of the lower files and the templates of their chart. A key that they mention is real, although no
+/// lower file sets it.
 pub(super) struct Mentions<'m> {
     lower: &'m [&'m SourceFile],
     files: &'m dyn Files,

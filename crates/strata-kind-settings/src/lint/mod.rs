@@ -12,7 +12,6 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
 use strata_settings::shared::overlay;
 use strata_site::layers::lint::LayerLint;
 use strata_site::layers::{Choice, Layer, LayerId, LayeredFleet};
-use strata_site::lint::findings::rule_of;
 use strata_site::lint::{Report, Rule, Settings, location};
 use strata_site::model::parallel;
 use strata_site::model::source::{offset, span};
@@ -54,7 +53,7 @@ fn check(fleet: &LayeredFleet, form: &SettingsForm) -> Vec<Diagnostic> {
     let of_files = parallel::map(&files, |(id, warnings)| in_file(fleet, *id, warnings));
     let mut findings: Vec<_> = of_files.into_iter().flatten().collect();
 
-    // Environments can share a file above different ones. Its findings must hold for all of them.
+    // Two environments can share a file, and have different files below it. A finding must hold for all its readers.
     let mut counted: BTreeMap<(LayerId, u32, Code), (Diagnostic, usize)> = BTreeMap::new();
     let hosts: Vec<_> = fleet.table.choices.iter().zip(&form.doubts).collect();
     for of_host in parallel::map(&hosts, |(choices, doubts)| {
@@ -73,18 +72,24 @@ fn check(fleet: &LayeredFleet, form: &SettingsForm) -> Vec<Diagnostic> {
     findings
 }
 
+/// Checks one file by itself. `warnings` are those of its reader.
 fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Diagnostic> {
     let layer = &fleet.table.layers[id];
-    let (Some(file), false) = (&layer.source, fleet.is_code(layer)) else { return Vec::new() };
-    // The other frameworks show their own reading in each value. In a chart, a template may hide it.
-    let is_for_helm = convention_of_layer(fleet, id) == Some(Convention::Helm);
-    let is_plain_yaml = is_yaml(file) && (is_for_helm || convention_of_layer(fleet, id).is_none());
+    let Some(file) = &layer.source else { return Vec::new() };
+    if fleet.is_code(layer) {
+        return Vec::new();
+    }
+    // For other frameworks, Strata reads a scalar as they do, so the value shows any surprise. A template of Helm may hide it.
+    let convention = convention_of_layer(fleet, id);
+    let is_for_helm = convention == Some(Convention::Helm);
+    let is_plain_yaml = is_yaml(file) && (is_for_helm || convention.is_none());
     let outline = if is_plain_yaml { Outline::new(file.text()) } else { Outline::default() };
     let has_secret = layer.is_secret || fleet.has_encrypted_key(layer);
     let mut findings = scalars::check(file, &outline, has_secret, is_for_helm);
     let reported: BTreeSet<_> = findings.iter().map(|finding| location(finding).start).collect();
     for warning in warnings.iter().filter(|warning| !reported.contains(&location(warning).start)) {
-        let mut finding = rule_of(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());
+        let mut finding =
+            Rule::for_reader_message(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());
         if warning.code == "yaml-tag" {
             // The program that reads the file probably knows the tag.
             finding.severity = Severity::Note;
@@ -107,7 +112,7 @@ fn in_overrides(
     let ids = choices.iter().filter_map(Choice::layer);
     let (of_subcharts, own): (Vec<_>, _) =
         ids.partition(|id| fleet.is_code(&fleet.table.layers[*id]));
-    // A value that repeats a subchart's default stays when that chart gets another version.
+    // A value that repeats a subchart's default is not redundant, because another version of that chart may change it.
     let mut possible_layers = possible_layers.to_vec();
     possible_layers.extend(of_subcharts.iter().map(|id| fleet.table.layers[*id].values.clone()));
 
@@ -122,7 +127,6 @@ fn in_overrides(
             let mut overrides = Overrides {
                 layer,
                 possible_layers: &possible_layers,
-                can_replace_maps: fleet.table.layers[id].is_whole_file,
                 outline: if has_anchors { Outline::new(file.text()) } else { Outline::default() },
                 mentions: Mentions::new(&lower, &*fleet.files),
                 path: Vec::new(),
@@ -140,13 +144,11 @@ fn in_overrides(
     findings
 }
 
-/// The walk through one file.
+/// Compares the entries of one file with the merge of the files below it.
 struct Overrides<'o> {
     layer: &'o Layer,
-    /// The defaults of subcharts, and the files that a guess cannot place.
+    /// Values that may be below this file too: the defaults of subcharts, and files whose place Strata cannot guess.
     possible_layers: &'o [Map],
-    /// Among properties, the keys of a map stay beside a value that has its name.
-    can_replace_maps: bool,
     /// It is empty if the file has no anchors.
     outline: Outline,
     mentions: Mentions<'o>,
@@ -198,9 +200,11 @@ impl Overrides<'_> {
             return self.report(finding, entry);
         }
         let Some(lower_map) = lower.value.as_map() else { return };
+        // In a file of properties, `db=x` does not replace `db.port=1`.
+        let can_replace_maps = self.layer.is_whole_file;
         if let Some(map) = entry.value.as_map() {
             self.check(map, lower_map);
-        } else if self.can_replace_maps && !lower_map.is_empty() && is_scalar(&entry.value) {
+        } else if can_replace_maps && !lower_map.is_empty() && is_scalar(&entry.value) {
             let kind = if entry.value.contains_marks() {
                 "a secret".to_owned()
             } else {
@@ -216,7 +220,7 @@ impl Overrides<'_> {
 
     fn check_new_key(&mut self, entry: &Entry, own: &Map, below: &Map) {
         let Some(meant) = misspelled::meant(entry.key, own, below) else { return };
-        // A slip in the name leaves the shape of the value alone.
+        // With a mere typo in the name, both values would be scalars, or both collections.
         let has_other_shape = is_scalar(&entry.value) != is_scalar(&meant.value)
             && !meant.value.is_null()
             && !entry.value.is_null();

@@ -1,28 +1,25 @@
-//! Makes the fixes of `lint` in memory.
+//! Runs the rounds of `lint --fix` in memory, for every kind of site.
 //!
 //! Each round applies the fixes to drafts of the files, and lints the drafts. If nothing reads `a`, and only
 //! `a` refers to `b`, the first round removes `a`, the second removes `b`, and the third finds nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::Diagnostics;
 use strata_files::{Contents, Entries, FileError, Files};
-use strata_site::lint::{self, Change, Report};
+use strata_site::lint::{Change, withhold};
 use strata_site::secrets::masked;
 use strata_syntax::ast::Body;
 use strata_syntax::parse_body;
 
-use super::filter::file_of;
-use super::layers::{CheckedLayers, LayerLinter};
+use super::Checked;
 use super::mentions::Mentions;
-use crate::{Repository, real};
+use crate::real;
 
-/// The rounds of `--fix`. After the last, the remaining findings are reported.
-///
-/// A fix can uncover another, such as a key that only a removed key referred to.
-pub const MAX_ROUNDS: usize = 100;
+/// Bounds the rounds. After the last, the remaining findings are reported.
+const MAX_ROUNDS: usize = 100;
 
 /// The fixes of one run.
 #[derive(Default)]
@@ -33,7 +30,7 @@ pub struct Fixes {
     pub findings: usize,
     /// The top-level keys that contain a duplicate key and are not secret.
     pub with_duplicates: BTreeSet<String>,
-    /// Whether the files are the variable files of Terraform.
+    /// Whether the files are in HCL, like the variable files of Terraform.
     pub has_hcl: bool,
 }
 
@@ -48,65 +45,42 @@ pub struct Fixed {
     pub new: Arc<[u8]>,
 }
 
-/// Reads each file once, so that an edit saved meanwhile is never mistaken for the original.
+/// The files with the fixes so far. Each is read once, so that an edit saved meanwhile is never taken for the original.
 pub struct Drafts {
     original: Arc<dyn Files>,
     /// By real path.
     read: Mutex<BTreeMap<PathBuf, Fixed>>,
 }
 
-/// Fixes layers in memory until nothing changes, and returns the findings that remain.
-pub(super) fn plan_layers(linter: &LayerLinter<'_>) -> Result<(Fixes, CheckedLayers), Diagnostics> {
-    let drafts = Drafts::of(linter.site.working_tree());
-    let files: Arc<dyn Files> = drafts.clone();
-    let read_with = |changes: &[&Change]| {
-        let trial = Drafts::of(Arc::clone(&files));
-        for change in changes {
-            // Only a file that was read has a draft.
-            trial.read(&change.path, u64::MAX).ok()??;
-            trial.apply(change);
-        }
-        let trial: Arc<dyn Files> = trial;
-        linter.read_all_hosts(&trial).ok()
-    };
-    let mut checked = linter.check(&files)?;
-    let mut read: BTreeSet<_> = checked.fleet.by_file.keys().map(real).collect();
-    read.extend(checked.fleet.source_map().names().into_iter().map(real));
-    let is_own =
-        |path: &Path| read.contains(path) || (linter.site.description.checks.is_own_code)(path);
-    let mut mentions = Mentions::new(linter.site, &linter.repository, &is_own);
+/// Fixes the drafts until nothing changes. `checked` has their findings, and in the end those that remain.
+///
+/// `changes_of` proves the fixes of a round, and `check_after` lints the drafts once they have those changes.
+pub fn in_rounds<Site>(
+    drafts: &Drafts,
+    checked: &mut Checked<Site>,
+    mut mentions: Mentions<'_>,
+    changes_of: impl Fn(&Checked<Site>) -> Vec<Change>,
+    mut check_after: impl FnMut(&[Change]) -> Result<Checked<Site>, Diagnostics>,
+) -> Result<Fixes, Diagnostics> {
     let mut findings = 0;
     for _ in 0..MAX_ROUNDS {
-        mentions.withhold_fixes(&mut checked.report, checked.fleet.source_map());
-        let changes = checked.fleet.changes(&checked.report.findings, &read_with);
+        mentions.withhold_fixes(&mut checked.report, &checked.sources);
+        let changes = changes_of(checked);
         if changes.is_empty() {
-            withhold_refused(&mut checked.report);
+            // The remaining fixes have failed their proof, so the report must not offer them again.
+            for finding in &mut checked.report.findings {
+                withhold(finding, "it would change other data, or the file's encoding");
+            }
             break;
         }
         for change in &changes {
             findings += change.fixed;
             drafts.apply(change);
         }
-        checked = linter.check(&files)?;
+        *checked = check_after(&changes)?;
     }
-    let has_hcl = linter.site.about().has_plans;
-    Ok((Fixes { files: drafts.changed(), findings, has_hcl, ..Fixes::default() }, checked))
-}
-
-/// Takes the fixes that a round has refused, so that the report does not offer them again.
-pub fn withhold_refused(report: &mut Report) {
-    for finding in &mut report.findings {
-        lint::withhold(finding, "it would change other data, or the file's encoding");
-    }
-}
-
-/// Takes the fixes of the files that are not in the repository, also behind a link.
-pub fn withhold_outside(report: &mut Report, sources: &SourceMap, repository: &Repository) {
-    for finding in report.findings.iter_mut().filter(|finding| finding.fix.is_some()) {
-        if !real(file_of(finding, sources)).starts_with(&repository.root) {
-            lint::withhold(finding, "the file is outside the repository");
-        }
-    }
+    let files = drafts.lock().values().filter(|draft| draft.old != draft.new).cloned().collect();
+    Ok(Fixes { files, findings, ..Fixes::default() })
 }
 
 impl Fixes {
@@ -121,7 +95,7 @@ impl Fixes {
     }
 }
 
-/// Keeps the lines of a variable file, their indentation and the names of the variables.
+/// Replaces the values of a variable file with `…`. Its lines, their indentation and the names of the variables stay.
 fn masked_hcl(text: &str) -> String {
     let tree = parse_body(text);
     let mut names = BTreeMap::new();
@@ -153,15 +127,12 @@ impl Drafts {
         self.read.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn apply(&self, change: &Change) {
+    /// Replaces the draft of a file. Only a file that was read has a draft.
+    pub(super) fn apply(&self, change: &Change) {
         if let Some(draft) = self.lock().get_mut(&real(&change.path)) {
             draft.name.clone_from(&change.path);
             draft.new = change.bytes.as_slice().into();
         }
-    }
-
-    pub fn changed(&self) -> Vec<Fixed> {
-        self.lock().values().filter(|draft| draft.old != draft.new).cloned().collect()
     }
 }
 

@@ -1,29 +1,33 @@
-//! Lints a site whose fleet is a table of layers.
+//! Runs `strata lint` for each kind whose fleet is a table of layers, which is all but Puppet.
+//!
+//! The kind supplies the [`Rules`]. This file reads the hosts, chooses the files, and handles `--since` and `--fix`.
 
+use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 
-use crate::OpenSite;
-use crate::{Repository, real};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::Files;
 use strata_lookup::Facts;
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_site::lint::{Report, Rule, Settings, withhold};
+use strata_site::lint::{Change, Report, Rule, Settings, withhold};
 
-use super::filter::{Filter, confirm, confirm_fixes};
+use super::filter::Filter;
+use super::fix::{self, Drafts};
+use super::mentions::Mentions;
 use super::since::Baseline;
-use super::{Fixes, LintOptions, Linted, LintedHosts, check_staged, fix, note_missing_hosts};
+use super::{Checked, Fixes, LintOptions, Linted, LintedHosts, check_staged, note_missing_hosts};
+use crate::{OpenSite, Repository, real};
 
 /// Applies the rules of a kind to a fleet.
 pub type Rules<'r> = &'r dyn Fn(&LayeredFleet, &Settings) -> Report;
 
-pub(super) struct LayerLinter<'a> {
-    pub site: &'a OpenSite,
-    options: &'a LintOptions,
+struct LayerLinter<'a> {
+    site: &'a OpenSite,
     rules: Rules<'a>,
     filter: Filter,
     settings: Settings,
-    pub repository: Repository,
+    repository: Repository,
     hosts: LintedHosts,
     /// All hosts, if `--environment` keeps some out of `hosts`. A fix must be safe for them too.
     of_all_environments: Option<Vec<Facts>>,
@@ -31,14 +35,8 @@ pub(super) struct LayerLinter<'a> {
     doubt: Option<&'static str>,
 }
 
-/// The findings in one version of the files.
-pub(super) struct CheckedLayers {
-    /// If any finding has a fix, it has all hosts, also the unselected ones. Locations refer to its sources.
-    pub fleet: LayeredFleet,
-    pub report: Report,
-    /// The number of findings that `--since` hides.
-    older: usize,
-}
+/// If any finding has a fix, the fleet has all hosts, also the unselected ones.
+type CheckedLayers = Checked<LayeredFleet>;
 
 pub fn lint(
     site: &OpenSite,
@@ -72,7 +70,6 @@ pub fn lint(
     };
     let mut linter = LayerLinter {
         site,
-        options,
         rules,
         settings: filter.settings(site, options),
         filter,
@@ -82,27 +79,25 @@ pub fn lint(
         doubt,
     };
     if let Some(name) = &options.since {
-        let lint = |files: Arc<dyn Files>| {
-            let CheckedLayers { fleet, report, .. } =
-                linter.unfiltered(&files, &linter.hosts.as_in(&*files, site))?;
-            Ok((report, Arc::clone(fleet.source_map())))
-        };
+        let lint =
+            |files: Arc<dyn Files>| linter.unfiltered(&files, &linter.hosts.as_in(&*files, site));
         linter.filter.baseline = Some(Baseline::read(name, &linter.repository.root, &[], lint)?);
     }
 
-    let is_fixing = options.fix || options.diff;
-    let (fixes, CheckedLayers { fleet, mut report, older }) = if is_fixing && !options.staged {
-        fix::plan_layers(&linter)?
+    let (fixes, Checked { sources, mut report, older, .. }) = if options.staged {
+        (Fixes::default(), check_staged(&linter.repository, &[], |files| linter.check(&files))?)
+    } else if options.makes_fixes() {
+        linter.fix()?
     } else {
-        (Fixes::default(), linter.check_chosen_files()?)
+        (Fixes::default(), linter.check(&site.working_tree())?)
     };
     report.notices.extend(sparse);
-    if is_fixing && is_guessed {
+    if options.makes_fixes() && is_guessed {
         advise_init(&mut report);
     }
     Ok(Linted {
         about: site.about(),
-        sources: Arc::clone(fleet.source_map()),
+        sources,
         report,
         older,
         hosts: linter.hosts.checked().len(),
@@ -125,56 +120,68 @@ fn advise_init(report: &mut Report) {
 }
 
 impl LayerLinter<'_> {
-    /// Checks the working tree, or the staged files.
-    fn check_chosen_files(&self) -> Result<CheckedLayers, Diagnostics> {
-        if !self.options.staged {
-            return self.check(&self.site.working_tree());
-        }
-        check_staged(&self.repository, &[], |files| self.check(&files))
+    /// Fixes the layers in memory, and returns the findings that remain.
+    fn fix(&self) -> Result<(Fixes, CheckedLayers), Diagnostics> {
+        let drafts = Drafts::of(self.site.working_tree());
+        let files: Arc<dyn Files> = drafts.clone();
+        let mut checked = self.check(&files)?;
+        let mut read: BTreeSet<_> = checked.site.by_file.keys().map(real).collect();
+        read.extend(checked.sources.names().into_iter().map(real));
+        let is_own_code = self.site.description.checks.is_own_code;
+        let is_own = |path: &Path| read.contains(path) || is_own_code(path);
+        let mentions = Mentions::new(self.site, &self.repository, &is_own);
+        let changes_of = |Checked { site: fleet, report, .. }: &CheckedLayers| {
+            fleet.changes(&report.findings, &|changes| self.read_all_hosts(&files, changes))
+        };
+        let planned =
+            fix::in_rounds(&drafts, &mut checked, mentions, changes_of, |_| self.check(&files))?;
+        Ok((Fixes { has_hcl: checked.site.table.rules.has_hcl_layers, ..planned }, checked))
     }
 
-    pub(super) fn check(&self, files: &Arc<dyn Files>) -> Result<CheckedLayers, Diagnostics> {
-        let CheckedLayers { fleet, mut report, .. } = self.unfiltered(files, &self.hosts)?;
+    /// Reads all hosts as if the files had some changes, to prove that those change no value.
+    fn read_all_hosts(&self, files: &Arc<dyn Files>, changes: &[&Change]) -> Option<LayeredFleet> {
+        let trial = Drafts::of(Arc::clone(files));
+        for change in changes {
+            trial.read(&change.path, u64::MAX).ok()??;
+            trial.apply(change);
+        }
+        let trial: Arc<dyn Files> = trial;
+        let hosts = self.of_all_environments.as_deref().unwrap_or(&self.hosts.all);
+        self.read(&crate::reading(&trial, &Arc::default()), hosts).ok()
+    }
+
+    fn check(&self, files: &Arc<dyn Files>) -> Result<CheckedLayers, Diagnostics> {
+        let mut checked = self.unfiltered(files, &self.hosts)?;
         if let Some(reason) = self.doubt {
-            for finding in &mut report.findings {
+            for finding in &mut checked.report.findings {
                 withhold(finding, reason);
             }
         }
-        fix::withhold_outside(&mut report, fleet.source_map(), &self.repository);
-        let older = self.filter.apply(&mut report, fleet.source_map());
-        Ok(CheckedLayers { fleet, report, older })
+        self.filter.apply(&mut checked, &self.repository);
+        Ok(checked)
     }
 
-    /// Reads the hosts of [`CheckedLayers::fleet`] from other files.
-    pub(super) fn read_all_hosts(
-        &self,
-        files: &Arc<dyn Files>,
-    ) -> Result<LayeredFleet, Diagnostics> {
-        let hosts = self.of_all_environments.as_deref().unwrap_or(&self.hosts.all);
-        self.read(&crate::reading(files, &Arc::default()), hosts)
-    }
-
+    /// Lints the selected hosts, and keeps the findings and fixes that also hold for the other hosts.
     fn unfiltered(
         &self,
         files: &Arc<dyn Files>,
         hosts: &LintedHosts,
     ) -> Result<CheckedLayers, Diagnostics> {
         let reading = crate::reading(files, &Arc::default());
-        let sources = &reading.sources;
-        let mut fleet = self.read(&reading, &hosts.all)?;
-        let mut report = self.lint(&fleet);
+        let mut checked = self.lint(&reading, &hosts.all)?;
         if let Some(selected) = &hosts.selected {
-            let mut of_selected = self.lint(&self.read(&reading, selected)?);
-            confirm(&mut of_selected, sources, &report, sources);
-            report = of_selected;
+            let mut of_selected = self.lint(&reading, selected)?;
+            of_selected.confirm(&checked);
+            checked.report = of_selected.report;
         }
         if let Some(all) = &self.of_all_environments
-            && report.findings.iter().any(|finding| finding.fix.is_some())
+            && checked.report.findings.iter().any(|finding| finding.fix.is_some())
         {
-            fleet = self.read(&reading, all)?;
-            confirm_fixes(&mut report, sources, &self.lint(&fleet), sources);
+            let of_all = self.lint(&reading, all)?;
+            checked.confirm_fixes(&of_all);
+            checked.site = of_all.site;
         }
-        Ok(CheckedLayers { fleet, report, older: 0 })
+        Ok(checked)
     }
 
     fn read(&self, reading: &Reading, hosts: &[Facts]) -> Result<LayeredFleet, Diagnostics> {
@@ -185,7 +192,9 @@ impl LayerLinter<'_> {
         site.kind.layers(site, reading, &hosts.into())
     }
 
-    fn lint(&self, fleet: &LayeredFleet) -> Report {
-        (self.rules)(fleet, &self.settings)
+    fn lint(&self, reading: &Reading, hosts: &[Facts]) -> Result<CheckedLayers, Diagnostics> {
+        let fleet = self.read(reading, hosts)?;
+        let report = (self.rules)(&fleet, &self.settings);
+        Ok(Checked { sources: Arc::clone(fleet.source_map()), site: fleet, report, older: 0 })
     }
 }

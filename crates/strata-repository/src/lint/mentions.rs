@@ -1,4 +1,4 @@
-//! Keeps the keys that other files of the repository name.
+//! Withholds the fixes that would remove or rename a key that another file of the repository names.
 //!
 //! Lint knows the readers that are a site's own code. A script such as `yq .db.port config/live.yaml` is
 //! another one, and Strata cannot tell what it needs. So a key stays if such a file has its name as a word.
@@ -29,7 +29,8 @@ pub struct Mentions<'r> {
 }
 
 impl<'r> Mentions<'r> {
-    /// `is_own` gets [real] paths, and accepts the site's layers and code. Its site file, facts and tests never count.
+    /// Lists the files to search. It skips the site file, the facts, the tests, and each [real] path for which
+    /// `is_own` holds: the site's layers and code.
     pub fn new(
         site: &OpenSite,
         repository: &'r Repository,
@@ -45,7 +46,7 @@ impl<'r> Mentions<'r> {
         Self { repository, files, reasons: HashMap::new() }
     }
 
-    /// Takes each fix that would remove or rename a key that another file names.
+    /// Withholds the fixes of the keys that another file names. Each name is searched only once in a run.
     pub fn withhold_fixes(&mut self, report: &mut Report, sources: &SourceMap) {
         let mut named = Vec::new();
         for finding in &mut report.findings {
@@ -118,9 +119,9 @@ fn inputs_of(site: &OpenSite) -> Vec<PathBuf> {
     paths.into_iter().map(real).collect()
 }
 
-/// Whether a file is one of the inputs, or data in one. A script there is a reader like any other.
+/// Whether a file is one of the `inputs`, or a data file inside one. A script in such a directory is still searched.
 fn is_among(file: &Path, inputs: &[PathBuf]) -> bool {
-    let is_data = ["yaml", "yml", "json"].iter().any(|it| file.extension() == Some(it.as_ref()));
+    let is_data = ["yaml", "yml", "json"].iter().any(|end| file.extension() == Some(end.as_ref()));
     inputs.iter().any(|input| file == input || is_data && file.starts_with(input))
 }
 
@@ -143,11 +144,8 @@ fn list(root: &Path) -> Result<Vec<PathBuf>, String> {
     for entry in walk.build() {
         let entry = entry.map_err(|error| format!("the repository cannot be searched: {error}"))?;
         if entry.path().is_file() {
-            files.push(if entry.path_is_symlink() {
-                real(entry.path())
-            } else {
-                entry.into_path()
-            });
+            let is_link = entry.path_is_symlink();
+            files.push(if is_link { real(entry.path()) } else { entry.into_path() });
         }
     }
     files.sort_unstable();

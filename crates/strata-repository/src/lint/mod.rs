@@ -40,6 +40,22 @@ pub struct LintOptions {
     pub diff: bool,
 }
 
+impl LintOptions {
+    pub const fn makes_fixes(&self) -> bool {
+        self.fix || self.diff
+    }
+}
+
+/// The findings in one version of the files, with the kind's `Site` that was read from those files.
+pub struct Checked<Site> {
+    pub site: Site,
+    /// The locations of the findings refer to these.
+    pub sources: Arc<SourceMap>,
+    pub report: lint::Report,
+    /// The number of findings that `--since` hides.
+    pub older: usize,
+}
+
 /// Says whether the values in a finding look like no secret, so that a report may quote them.
 pub type IsOrdinary = Box<dyn Fn(&Diagnostic, &Secrets) -> bool + Send>;
 
@@ -56,7 +72,7 @@ pub struct Linted {
     pub hosts: usize,
     /// The file that lists the levels, such as `hiera.yaml` or the manifest of a project.
     pub config: Option<PathBuf>,
-    /// What reports are relative to.
+    /// The paths in reports are relative to it.
     pub repository: Repository,
     /// Empty unless they were asked for.
     pub fixes: Fixes,
@@ -65,7 +81,7 @@ pub struct Linted {
 
 /// The hosts that a run checks.
 pub struct LintedHosts {
-    /// Samples prove nothing, so they are not among these.
+    /// The real hosts. Made-up samples prove nothing, so they are not among these.
     pub all: Arc<[Facts]>,
     /// The hosts of `--node` and `--where`.
     pub selected: Option<Arc<[Facts]>>,

@@ -6,15 +6,15 @@ use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceMap, count, one_line};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, count, one_line};
 use strata_files::Files;
-use strata_site::lint::Report;
 use strata_sources::Revision;
 
+use super::Checked;
 use super::filter::file_of;
 use crate::{real, revision_error};
 
-/// Counts findings by their identity.
+/// The findings of the earlier revision, counted by their identity.
 #[derive(Clone)]
 pub struct Baseline {
     revision: Arc<Revision>,
@@ -35,16 +35,16 @@ struct Identity {
 }
 
 impl Baseline {
-    /// `lint` checks the files of the revision.
-    pub fn read(
+    /// Opens the revision `name`, and lets `lint` check its files.
+    pub fn read<Site>(
         name: &str,
         root: &Path,
         module_path: &[String],
-        lint: impl FnOnce(Arc<dyn Files>) -> Result<(Report, Arc<SourceMap>), Diagnostics>,
+        lint: impl FnOnce(Arc<dyn Files>) -> Result<Checked<Site>, Diagnostics>,
     ) -> Result<Self, Diagnostics> {
         let revision = Revision::open(root, name, module_path);
         let revision = Arc::new(revision.map_err(|error| revision_error(&error))?);
-        let (report, sources) = lint(revision.clone())?;
+        let Checked { report, sources, .. } = lint(revision.clone())?;
         if let Some(error) = revision.failure() {
             return Err(revision_error(error));
         }
@@ -52,7 +52,7 @@ impl Baseline {
         let modules: Vec<_> = module_path.iter().map(real).collect();
         for finding in &report.findings {
             let file = file_of(finding, &sources);
-            // Such a file comes from the disk, so all of its findings would seem old.
+            // An untracked file is read from the disk for any revision, so all of its findings would seem old.
             let is_installed =
                 || modules.iter().any(|directory| real(&file).starts_with(directory));
             if !file.is_empty() && baseline.revision.is_untracked(&file) && !is_installed() {

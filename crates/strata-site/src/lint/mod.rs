@@ -4,9 +4,11 @@
 //! about, if any. A rule reports only what the files prove, and is silent about the unknown.
 
 pub mod allow;
-pub mod findings;
+pub mod dead;
 pub mod fix;
 mod rule;
+
+use std::fmt::Display;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, Span};
 
@@ -35,7 +37,7 @@ pub struct Settings {
     pub is_sparse: bool,
     /// Whether the caller applies all fixes, and has let the tree decrypt values to search them for tokens.
     pub is_fixing: bool,
-    /// The judge of the site. No finding quotes a value that it guesses.
+    /// Guesses which values are secrets. No finding quotes such a value.
     pub secrets: Option<crate::secrets::Secrets>,
 }
 
@@ -62,10 +64,7 @@ pub struct Report {
 
 impl Report {
     pub fn sort(&mut self, sources: &SourceMap) {
-        self.findings.sort_by_cached_key(|finding| {
-            let place = sources.resolve(location(finding));
-            place.map(|(file, range)| (file.name().to_owned(), range.start))
-        });
+        self.findings.sort_by_cached_key(|finding| file_and_offset(finding, sources));
     }
 
     pub fn append(&mut self, other: Self) {
@@ -77,4 +76,20 @@ impl Report {
 /// Returns the span at which a finding is shown.
 pub fn location(finding: &Diagnostic) -> Span {
     finding.primary.as_ref().map_or(Span::NONE, |label| label.span)
+}
+
+/// Returns the name of a finding's file, and its byte offset there.
+pub fn file_and_offset(finding: &Diagnostic, sources: &SourceMap) -> Option<(String, usize)> {
+    let (file, range) = sources.resolve(location(finding))?;
+    Some((file.name().to_owned(), range.start))
+}
+
+/// Whether a finding is of one of the rules.
+pub fn has_rule(finding: &Diagnostic, rules: &[Rule]) -> bool {
+    rules.iter().any(|rule| rule.code() == finding.code)
+}
+
+/// Makes the hint that suggests a `close` name, if there is one.
+pub fn did_you_mean_or(close: Option<impl Display>, otherwise: &str) -> String {
+    close.map_or_else(|| otherwise.to_owned(), |close| format!("did you mean `{close}`?"))
 }

@@ -63,6 +63,17 @@ impl Rule {
         Self::ALL.iter().copied().find(|rule| rule.name() == name || rule.code() == name)
     }
 
+    /// Returns the rule for a message of the YAML, JSON or HOCON reader, if one is more specific than `syntax`.
+    pub fn for_reader_message(message: &Diagnostic) -> Option<Self> {
+        match message.code {
+            "yaml-duplicate-key" | "json-duplicate-key" => Some(Self::DuplicateKey),
+            "yaml-documents" | "hocon-include" => Some(Self::IgnoredData),
+            "yaml-date" | "yaml-number" | "yaml-unintended" => Some(Self::YamlSurprise),
+            "yaml-character" if message.severity != Severity::Error => Some(Self::YamlSurprise),
+            _ => None,
+        }
+    }
+
     /// The name in options and comments, such as `unused-key`.
     pub fn name(self) -> &'static str {
         self.code().split_once('-').map_or("", |(_, name)| name)
@@ -87,7 +98,7 @@ impl Rule {
         self.adopt(Diagnostic::info(self.code(), message))
     }
 
-    /// Turns a diagnostic of another part into a finding. An error stays an error.
+    /// Turns a message of a reader or an evaluator into a finding of this rule. An error stays an error.
     pub fn adopt(self, diagnostic: Diagnostic) -> Diagnostic {
         Diagnostic {
             code: self.code(),

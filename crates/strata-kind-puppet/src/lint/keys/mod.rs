@@ -1,4 +1,4 @@
-//! `unknown-parameter`, `unused-key` and `unknown-module`, and `syntax` for Puppet code.
+//! Finds the keys that nothing reads: `unknown-parameter`, `unused-key` and `unknown-module`.
 //!
 //! A key that is not a class parameter goes through these questions, and the first "yes" decides:
 //!
@@ -16,7 +16,7 @@ mod uses;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_diagnostics::{Diagnostic, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Span, did_you_mean, first_of};
 use strata_hiera::Layer;
 use strata_site::lint::{Report, Rule, Settings};
 use strata_site::model::source::span;
@@ -110,10 +110,12 @@ fn without_parameter<'s>(
 }
 
 impl<'s> Checker<'s> {
+    /// Asks the questions of the header about one key. Returns `None` if the key gets no finding of its own.
     fn judge(&mut self, key: &'s str, written: &Written<'s>) -> Option<Verdict> {
         let site = self.site;
         let code = &site.code;
-        let is_named_by_call = code.calls.of(key).any(|(_, it)| it < Precision::Nothing);
+        let is_named_by_call =
+            code.calls.of(key).any(|(_, precision)| precision != Precision::Nothing);
         if is_named_by_call || key == CLASSES || code.may_hide_name(key) {
             return None;
         }
@@ -186,6 +188,7 @@ impl<'s> Checker<'s> {
         })
     }
 
+    /// Returns the module that a key seems to be for, if that is not in the module path.
     fn unknown_module_of(&self, key: &'s str) -> Option<&'s str> {
         let code = &self.site.code;
         // Some modules read a plain key with their own name.
@@ -201,16 +204,17 @@ impl<'s> Checker<'s> {
     }
 }
 
-/// With `is_meant`, some token looks up a missing key that has a similar name.
+/// Makes the `unused-key` verdict. With `is_meant`, some token looks up a missing key that has a similar name.
 fn unused(site: &Site, key: &str, is_meant: bool) -> Verdict {
     let finding = |message| Rule::UnusedKey.finding(message).hint(REMOVE);
     let is_installed =
         namespace(key).is_some_and(|name| site.code.modules.installed.contains(name));
-    let (finding, remedy) = match (key.rsplit_once("::"), notices::missing_modules(site)) {
-        (Some((class, _)), _) if is_installed => {
+    let (finding, remedy) = match key.rsplit_once("::") {
+        Some((class, _)) if is_installed => {
             (finding(format!("nothing reads `{key}`: there is no class `{class}`")), Remedy::Remove)
         }
-        (_, Some(missing)) => {
+        _ if !site.missing_modules().is_empty() => {
+            let missing = first_of(site.missing_modules());
             let finding = finding(format!("no installed code reads `{key}`"))
                 .note(format!("a module that is not in the module path could read it: {missing}"))
                 .hint("install the modules to be sure, then remove the key");
@@ -229,9 +233,8 @@ fn unused(site: &Site, key: &str, is_meant: bool) -> Verdict {
 
 /// Says how to make the code read a key that it was probably meant to read.
 fn intended(site: &Site, key: &str) -> Option<String> {
-    let is_read = |key| site.code.lookups(key).iter().any(|(_, is_exact)| *is_exact);
     if let Some((root, _)) = key.split_once('.')
-        && is_read(root)
+        && site.code.calls.spell_out(root)
     {
         return Some(format!(
             "a dot in a lookup selects part of a value: nest this under `{root}`"
@@ -254,6 +257,7 @@ fn intended(site: &Site, key: &str) -> Option<String> {
     Some(format!("did you mean `{close}`?"))
 }
 
+/// Makes the verdict for a key in a module's data that lacks the module's prefix.
 fn foreign(module: &str, key: &str) -> Verdict {
     let finding = Rule::UnusedKey
         .finding(format!("nothing reads `{key}` from the data of the module `{module}`"))
@@ -263,7 +267,8 @@ fn foreign(module: &str, key: &str) -> Verdict {
 }
 
 fn unknown_module(site: &Site, module: &str, written: &Written<'_>) -> Diagnostic {
-    let first = written.iter().min_by_key(|(file, it)| (file.text.name(), span(it.key_origin)));
+    let first =
+        written.iter().min_by_key(|(file, entry)| (file.text.name(), span(entry.key_origin)));
     let (file, entry) = first.expect("a module is listed for its keys");
     let modules = &site.code.modules;
     let known = modules.installed.iter().chain(&modules.expected).map(String::as_str);

@@ -1,14 +1,14 @@
 //! Says why some keys cannot be checked against the code.
 
 use strata_diagnostics::{Diagnostic, Severity, Span};
-use strata_site::lint::Report;
-use strata_site::lint::Rule;
+use strata_site::lint::{Report, Rule};
 
 use crate::Site;
 
-/// The number of calls or modules that a message names.
+/// The number of calls that a notice points to.
 const MAX_SHOWN: usize = 3;
 
+/// Reports the errors in code: as `syntax` in the site's own files, and otherwise as notices.
 pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
     let explain =
         |error: &Diagnostic| error.clone().note("keys that this code may read are not checked");
@@ -29,28 +29,20 @@ pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
     }
 }
 
+/// Points to a directory that has the site's roles or profiles, but is not in the module path.
 fn overlooked(site: &Site, directory: &str) -> Diagnostic {
-    let others = site
-        .tree
-        .layout()
-        .module_path
-        .iter()
-        .filter(|directory| site.tree.files().exists(directory));
-    let path = others.fold(directory.to_owned(), |path, other| format!("{path}:{other}"));
-    Diagnostic::info(
-        "puppet-no-code",
-        format!("the modules in `{directory}` are not in the module path"),
-    )
-    .note("the parameters of their classes are not checked")
-    .hint(format!("pass `--modulepath {path}`, or set `modulepath` in strata.toml"))
+    let mut path = vec![directory];
+    let others = site.tree.layout().module_path.iter().map(String::as_str);
+    path.extend(others.filter(|other| site.tree.files().exists(other)));
+    let message = format!("the modules in `{directory}` are not in the module path");
+    Diagnostic::info("puppet-no-code", message)
+        .note("the parameters of their classes are not checked")
+        .hint(format!("pass `--modulepath {}`, or set `modulepath` in strata.toml", path.join(":")))
 }
 
 pub(super) fn no_code() -> Diagnostic {
-    Diagnostic::info(
-        "puppet-no-code",
-        "found no Puppet code, so key names and types are not checked",
-    )
-    .hint("point to the modules with `--modulepath DIR`")
+    let message = "found no Puppet code, so key names and types are not checked";
+    Diagnostic::info("puppet-no-code", message).hint("point to the modules with `--modulepath DIR`")
 }
 
 pub(super) fn computed_keys(calls: &[Span]) -> Option<Diagnostic> {
@@ -62,15 +54,4 @@ pub(super) fn computed_keys(calls: &[Span]) -> Option<Diagnostic> {
         notice = notice.label(*other, "so could this");
     }
     Some(notice)
-}
-
-/// Names the missing modules, if there are any.
-pub(super) fn missing_modules(site: &Site) -> Option<String> {
-    let missing = site.missing_modules();
-    let names: Vec<_> = missing.iter().take(MAX_SHOWN).map(|name| format!("`{name}`")).collect();
-    match missing.len() {
-        0 => None,
-        1..=MAX_SHOWN => Some(names.join(", ")),
-        count => Some(format!("{} and {} more", names.join(", "), count - MAX_SHOWN)),
-    }
 }

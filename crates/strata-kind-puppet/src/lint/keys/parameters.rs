@@ -1,4 +1,6 @@
-//! `unknown-parameter`, for keys that nothing reads by name.
+//! `unknown-parameter`: nothing reads a key, and it looks like a class parameter, as `web::prot` does.
+//!
+//! The verdict says what was probably meant, and renames the key if there is only one candidate.
 
 use std::iter::successors;
 
@@ -33,7 +35,7 @@ pub(super) fn check(
     }
 }
 
-/// Recognizes `::a::b`, `a:b` and `A::b`.
+/// Recognizes a key that is written wrongly for `a::b`, such as `::a::b`, `a:b` and `A::b`.
 pub(super) fn misspelled(site: &Site, key: &str) -> Option<Verdict> {
     let segments: Vec<_> = key.split(':').filter(|segment| !segment.is_empty()).collect();
     let (name, class) = segments.split_last()?;
@@ -43,8 +45,7 @@ pub(super) fn misspelled(site: &Site, key: &str) -> Option<Verdict> {
     }
     let code = &site.code;
     let module = namespace(&proper)?;
-    let is_read =
-        code.parameter(&proper).is_some() || code.calls.keys(&proper).next() == Some(&proper);
+    let is_read = code.parameter(&proper).is_some() || code.calls.spell_out(&proper);
     let is_module = code.modules.installed.contains(module) || site.lacks_module(module);
     let reason = if key.starts_with(':') {
         "a key must not start with `::`"
@@ -62,7 +63,7 @@ pub(super) fn misspelled(site: &Site, key: &str) -> Option<Verdict> {
     Some((finding, if is_read { Remedy::Rename(proper) } else { Remedy::Manual }))
 }
 
-/// YAML reads `::a::b` as a symbol, which loses its first colon.
+/// Restores the first colon of `::a::b`, which YAML reads as the symbol `:a::b`.
 pub(super) fn as_written(key: &str) -> String {
     let is_symbol = key.starts_with(':') && !key.starts_with("::");
     if is_symbol { format!(":{key}") } else { key.to_owned() }
@@ -99,7 +100,7 @@ fn of_defined_type(definition: &Definition, key: &str) -> Verdict {
     (finding, Remedy::Manual)
 }
 
-/// The site still declares the class, so its keys are not leftovers.
+/// Judges a key of a class that does not exist. The site still declares the class, so the key is not a leftover.
 fn of_absent_class(code: &Code, class: &str) -> Option<Verdict> {
     let module = namespace(class).unwrap_or(class);
     let finding =
@@ -142,7 +143,7 @@ pub(super) fn closest<'a>(
     Some((did_you_mean(name, close.iter().copied())?, close.len() == 1))
 }
 
-/// Shared words do not count, or `github_token` would be a typo of `github_login`.
+/// Whether two names are close even without the words that they share. `github_token` is no typo of `github_login`.
 fn is_typo(name: &str, other: &str) -> bool {
     let is_close = |a: &str, b: &str| a == b || did_you_mean(a, [b]).is_some();
     is_close(name, other) && is_close(&without_words(name, other), &without_words(other, name))

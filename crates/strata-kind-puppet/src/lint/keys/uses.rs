@@ -1,4 +1,4 @@
-//! The ways in which data uses its own keys.
+//! Finds the keys that the data itself uses, through a token or a YAML alias. Those are not `unused-key`.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +11,13 @@ use super::namespace;
 use crate::Site;
 use crate::data_file::{DataFile, words};
 
-/// The keys that tokens look up, in any file that a level can name.
+/// What the values refer to, in any file that a level can name.
 #[derive(Default)]
 pub(super) struct References<'s> {
+    /// The root keys that tokens look up.
     keys: HashSet<&'s str>,
     namespaces: HashSet<&'s str>,
-    /// Strings that may be the names of keys, and whether a module that is not installed gets them.
+    /// The values that are strings, and so may name a key. Each has whether a module that is not installed gets it.
     pub values: HashMap<&'s str, bool>,
     /// The keys that a misspelled token probably means.
     pub meant: HashSet<String>,
@@ -69,6 +70,7 @@ impl<'s> References<'s> {
         self.keys.contains(key) || words(key).all(|word| self.words.contains(word))
     }
 
+    /// Whether a token looks up a key that starts with `namespace::`.
     pub(super) fn read_in(&self, namespace: &str) -> bool {
         self.namespaces.contains(namespace)
     }

@@ -1,4 +1,7 @@
-//! Answers the questions of code in outline from the index, and finds the hosts that answer alike.
+//! Runs one class body or main manifest for [`declared`](super::declared), to see which classes it declares.
+//!
+//! The body runs for one host, the *witness*. This file answers its lookups from the index of the data, and notes
+//! which keys and variables it reads. The result holds for all hosts that have the same values for those.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -21,6 +24,7 @@ use crate::catalog::dotted;
 /// A key, and the merge that the code asks for.
 pub(super) type Lookup = (String, Option<Value>);
 
+/// Caches each lookup with its results for all hosts.
 pub(super) struct Answers<'s> {
     site: &'s Site,
     known: HashMap<Lookup, Rc<Values>>,
@@ -37,11 +41,11 @@ pub(super) struct Values {
 const MISSING: u32 = u32::MAX - 1;
 const UNKNOWN: u32 = u32::MAX;
 
-/// The host for which a body runs in outline. The result holds for all hosts that give the body the same inputs.
+/// The host for which a body runs.
 #[derive(Clone, Copy)]
 pub(super) struct Witness<'w> {
     pub host: HostId,
-    /// A key and its value, for [`SOME_HOST`].
+    /// For [`SOME_HOST`], the one key whose value is known.
     pub assumed: Option<(&'w str, &'w Value)>,
 }
 
@@ -53,10 +57,10 @@ pub(super) struct Asked {
     pub other_groups: Vec<Vec<HostId>>,
 }
 
+/// The host that the evaluator sees. It records the variables and lookups that the body asks for.
 struct Run<'r, 's> {
     answers: &'r mut Answers<'s>,
     witness: Witness<'r>,
-    name: String,
     variables: RefCell<BTreeSet<String>>,
     lookups: Vec<Lookup>,
 }
@@ -72,7 +76,9 @@ impl<'s> Answers<'s> {
         Self { site, known: HashMap::new() }
     }
 
-    /// `hosts` start with the witness, unless that is [`SOME_HOST`].
+    /// Returns the classes that a body declares for the witness, and divides `hosts` by whether they would get the same.
+    ///
+    /// The witness is the first of `hosts`, unless it is [`SOME_HOST`].
     pub(super) fn run(
         &mut self,
         body: Body<'_>,
@@ -80,13 +86,8 @@ impl<'s> Answers<'s> {
         hosts: &[HostId],
     ) -> (Vec<Declared>, Asked) {
         let site = self.site;
-        let mut run = Run {
-            answers: self,
-            witness,
-            name: String::new(),
-            variables: RefCell::default(),
-            lookups: Vec::new(),
-        };
+        let mut run =
+            Run { answers: self, witness, variables: RefCell::default(), lookups: Vec::new() };
         let declared = site.code.environment().classes_declared_by(body, &mut run);
         let Run { variables, lookups, .. } = run;
         let mut groups = vec![vec![witness.host]];
@@ -99,6 +100,7 @@ impl<'s> Answers<'s> {
         (declared, Asked { lookups, alike: groups.remove(0), other_groups: groups })
     }
 
+    /// Looks up a key for all hosts, once.
     pub(super) fn values(&mut self, key: &str, merge: Option<Value>) -> Rc<Values> {
         let site = self.site;
         let find = |(key, merge): &Lookup| {
@@ -139,7 +141,8 @@ fn outcomes(site: &Site, key: &str, merge: Option<&Value>) -> Option<Vec<(Outcom
         };
         let (certain, others): (Vec<_>, Vec<_>) =
             cohort.chain.iter().partition(|source| site.is_certain(**source));
-        // Other files can only add to a `unique` list.
+        // The files that a host surely reads are enough for a `unique` list, as others only add to it. Without facts,
+        // they are all that is known.
         let is_enough = matches!(merge, Some(Strategy::Unique)) || !site.hosts.have_facts();
         let assumed = if is_enough && !certain.is_empty() { Some(&certain[..]) } else { None };
         for hosts in cohort.groups() {
@@ -157,8 +160,8 @@ fn unknown(name: &str) -> Value {
 }
 
 impl strata_puppet::Host for Run<'_, '_> {
-    fn name(&self) -> &str {
-        &self.name
+    fn name(&self) -> &'static str {
+        ""
     }
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {

@@ -3,22 +3,18 @@
 use std::cell::LazyCell;
 
 use hashbrown::HashSet;
-use strata_site::lint::Report;
-use strata_site::lint::Rule;
+use strata_site::lint::{Report, Rule, did_you_mean_or};
 
 use crate::Site;
 use crate::data_file::words;
 use crate::lint::focus::Focus;
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
-    // The file may be for a host without facts, or be a sample of private data on the server.
+    // The words of the files that no known host reads. Such a file may be for a host without facts, or be an
+    // example of private data on the server.
     let elsewhere = LazyCell::new(|| -> HashSet<_> {
-        let unread = site
-            .hierarchy
-            .files
-            .iter()
-            .filter(|file| !file.is_read)
-            .map(|file| &**file.text.text());
+        let unread = site.hierarchy.files.iter().filter(|file| !file.is_read);
+        let unread = unread.map(|file| &**file.text.text());
         let unnamed = site.unnamed_files().texts.iter().map(|(_, text)| &**text);
         unread.chain(unnamed).flat_map(words).collect()
     });
@@ -32,10 +28,8 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         if !key.values.is_empty() || is_unknown || elsewhere.contains(name) {
             continue;
         }
-        let hint = match site.similar_key(name) {
-            Some(close) => format!("did you mean `{close}`?"),
-            None => "set it in the data, or give the call a default".to_owned(),
-        };
+        let close = site.similar_key(name);
+        let hint = did_you_mean_or(close, "set it in the data, or give the call a default");
         let finding = Rule::MissingKey.finding(format!("no file has the key `{name}`"));
         report.findings.push(finding.at(call.span, "this fails if it runs").path(name).hint(hint));
     }

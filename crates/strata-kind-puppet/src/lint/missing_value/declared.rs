@@ -2,10 +2,10 @@
 //!
 //! The walk starts at the main manifest and at the key `classes`. Say site.pp has `include "role::${role}"`.
 //! The web servers then wait at `role::web`, and the others at their own roles. The next round runs the
-//! body of each such class in outline, and its hosts move on to the classes that it declares.
+//! body of each such class alone, and its hosts move on to the classes that it declares.
 //!
-//! A body runs for one host, and so for all that give the same answers to its questions. It runs again
-//! for one of the rest, until none is left.
+//! A body runs for one host, and the result holds for all hosts with the same values for the keys and variables that
+//! it reads. It runs again for one of the other hosts, until none is left.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ use crate::code::{CLASSES, class_names};
 pub(super) const SOME_HOST: HostId = HostId::MAX;
 
 /// A place that declares a class for some hosts.
-pub(super) struct Cause {
+pub(crate) struct Cause {
     pub span: Span,
     pub is_in_data: bool,
     pub hosts: Vec<HostId>,
@@ -38,12 +38,13 @@ struct Walk<'s> {
     pending: BTreeMap<String, Vec<HostId>>,
 }
 
-pub(super) fn classes(site: &Site) -> HashMap<String, Vec<Cause>> {
+/// Returns each class that some host declares for sure, with the places that declare it.
+pub(crate) fn classes(site: &Site) -> HashMap<String, Vec<Cause>> {
     let answers = Answers::new(site);
     let mut walk = Walk { site, answers, causes: HashMap::new(), pending: BTreeMap::new() };
     walk.main_manifest();
     // If no code reads `classes`, a node classifier does, and by convention merges it.
-    let is_read_by_code = site.code.calls.keys(CLASSES).next() == Some(CLASSES);
+    let is_read_by_code = site.code.calls.spell_out(CLASSES);
     if !is_read_by_code && !site.code.may_hide(CLASSES) {
         walk.conventional_classes();
     }
@@ -100,6 +101,7 @@ impl Walk<'_> {
         }
     }
 
+    /// Runs a body once for each group of `hosts` that gives it the same inputs. `hosts` are sorted.
     fn body(&mut self, body: Body<'_>, hosts: &[HostId]) {
         let known = hosts.strip_suffix(&[SOME_HOST]).unwrap_or(hosts);
         if known.len() < hosts.len() {
@@ -139,11 +141,8 @@ impl Walk<'_> {
     }
 
     fn declare(&mut self, class: &str, span: Span, is_in_data: bool, hosts: &[HostId]) {
-        self.causes.entry_ref(class).or_default().push(Cause {
-            span,
-            is_in_data,
-            hosts: hosts.into(),
-        });
+        let cause = Cause { span, is_in_data, hosts: hosts.into() };
+        self.causes.entry_ref(class).or_default().push(cause);
         self.pending.entry(class.to_owned()).or_default().extend(hosts);
     }
 }

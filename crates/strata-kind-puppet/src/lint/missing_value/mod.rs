@@ -6,7 +6,7 @@
 
 mod answers;
 mod calls;
-mod declared;
+pub(super) mod declared;
 mod resources;
 
 use std::collections::BTreeSet;
@@ -91,6 +91,7 @@ fn classes_named_in<'s>(site: &'s Site, focus: Focus<'_>) -> BTreeSet<&'s str> {
     classes
 }
 
+/// Lists the required parameters of some classes. `elsewhere` has the words of files that only other tools read.
 fn required<'s>(
     site: &'s Site,
     classes: &BTreeSet<&'s str>,
@@ -121,11 +122,6 @@ fn required<'s>(
     all
 }
 
-/// Names the classes that some host declares for sure.
-pub(super) fn declared_classes(site: &Site) -> HashSet<String> {
-    declared::classes(site).into_keys().collect()
-}
-
 /// Whether anything may set a parameter of a class, for any host.
 pub(super) fn may_be_set(site: &Site, class: &str, parameter: &Parameter) -> bool {
     may_be_in_data(site, &format!("{class}::{}", parameter.name))
@@ -143,11 +139,10 @@ fn may_be_in_data(site: &Site, key: &str) -> bool {
 
 fn passing(code: &Code) -> Passing<'_> {
     let mut passing = Passing::new();
-    let declarations = code.files.iter().flat_map(|file| &file.found.declarations);
-    for declaration in
-        declarations.filter(|declaration| declaration.splat || !declaration.parameters.is_empty())
-    {
-        passing.entry(declaration.class.as_literal()).or_default().push(declaration);
+    for declaration in code.files.iter().flat_map(|file| &file.found.declarations) {
+        if declaration.splat || !declaration.parameters.is_empty() {
+            passing.entry(declaration.class.as_literal()).or_default().push(declaration);
+        }
     }
     passing
 }
@@ -163,6 +158,7 @@ fn may_pass(passing: &Passing<'_>, class: &str, parameter: &Parameter) -> bool {
 }
 
 impl Required<'_> {
+    /// Reports the parameter if one of the `causes` declares its class for a host that has no value.
     fn check(&self, site: &Site, causes: &[Cause]) -> Option<Diagnostic> {
         let sources = self.key.values.iter().map(|link| link.source).collect();
         let inputs = Inputs { sources, ..Inputs::default() };
@@ -193,14 +189,13 @@ impl Required<'_> {
             finding =
                 finding.note("an `Optional` parameter is still required unless it has `= undef`");
         }
-        let Some(close) = site.similar_key(key) else { return finding };
-        if site.code.parameter(&close).is_some() {
-            return finding;
+        if let Some(close) = site.similar_key(key)
+            && site.code.parameter(&close).is_none()
+            && let Some(typo) = site.definitions(&site.key(close.as_str().into())).next()
+        {
+            let note = format!("`{}` may be a misspelling of it", typo.entry.key);
+            finding = finding.label(span(typo.entry.key_origin), "").note(note);
         }
-        let close = site.key(close.as_str().into());
-        let Some(typo) = site.definitions(&close).next() else { return finding };
         finding
-            .label(span(typo.entry.key_origin), "")
-            .note(format!("`{}` may be a misspelling of it", typo.entry.key))
     }
 }

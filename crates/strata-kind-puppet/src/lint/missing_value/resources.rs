@@ -6,6 +6,8 @@ use strata_site::lint::Rule;
 
 use crate::Site;
 
+/// Makes the finding for a declaration that lacks the parameter `name`, such as `web::site::port`.
+///
 /// Returns `None` if something else may set the parameter, or if it is among the `earlier` findings.
 pub(crate) fn in_declaration(
     site: &Site,
@@ -20,7 +22,7 @@ pub(crate) fn in_declaration(
     }
     let is_reported =
         earlier.iter().any(|other| other.code == finding.code && other.path == finding.path);
-    // Whoever uses a module may have the data.
+    // It is only a warning, because the users of a module may have the value in their data.
     let finding = Diagnostic { severity: Severity::Warning, ..finding };
     (!is_reported && !super::may_be_in_data(site, &name)).then_some(finding)
 }

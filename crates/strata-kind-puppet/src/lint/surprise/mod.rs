@@ -31,7 +31,7 @@ const GLANCE_BYTES: usize = 64;
 /// A key or value that may not be what its author meant.
 struct Suspect {
     root: Key,
-    /// Empty unless it is a plain scalar.
+    /// Its bytes in the file. The range is empty unless it is an unquoted scalar.
     at: Range<usize>,
     value: Value,
     reading: Reading,
@@ -53,22 +53,17 @@ struct Search<'a> {
 pub(super) fn check(site: &Site, file: &DataFile, has_secrets: bool) -> Vec<Diagnostic> {
     let has_secrets = has_secrets || is_suspect_file(file);
     let mut surprises = Vec::new();
-    // Aliases repeat a scalar. It is reported once, and is hidden if any use of it is. The judge of secrets
-    // follows aliases too, but not from a name that is only guessed, and not for the keys of a map.
+    // Aliases repeat a scalar. It is reported once, and is hidden if any use of it is secret. `Site::secrets` follows
+    // aliases too, but not from a name that merely suggests a secret, and not for the keys of a map.
     let mut hidden = HashSet::new();
     for entry in &file.map {
         let mut search = Search { site, file, entry, path: Vec::new(), suspects: Vec::new() };
         search.entry(entry);
-        hidden.extend(
-            search
-                .suspects
-                .iter()
-                .filter(|suspect| suspect.is_secret)
-                .map(|suspect| suspect.at.start),
-        );
+        let secret = search.suspects.iter().filter(|suspect| suspect.is_secret);
+        hidden.extend(secret.map(|suspect| suspect.at.start));
         surprises.extend(search.finish());
     }
-    // Of the uses of one scalar, a fatal one comes first, and so is kept.
+    // If one scalar has several uses, a fatal one is kept.
     surprises.sort_by_key(|surprise| (surprise.at.start, !surprise.reading.is_fatal()));
     surprises.dedup_by_key(|surprise| surprise.at.start);
     let mut findings = Vec::new();
@@ -111,6 +106,7 @@ impl Search<'_> {
         self.suspects.push(Suspect { root, at, value: value.clone(), reading, is_key, is_secret });
     }
 
+    /// Says how YAML misreads the scalar at the offset `start`, if it does.
     fn reading(&self, value: &Value, start: usize, is_key: bool) -> Option<Reading> {
         if self.path.is_empty() {
             return Some(Reading::RootKey);
@@ -118,7 +114,7 @@ impl Search<'_> {
         if let Some(rejected) = Reading::rejected(value, is_key) {
             return Some(rejected);
         }
-        // A glance clears most scalars, so most files need no outline.
+        // The first bytes show that most scalars are fine. So most files need no outline, which gives the exact text.
         let text = self.file.text.text();
         let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || b"+-.,:_".contains(byte);
         let length = text.get(start..)?.bytes().take(GLANCE_BYTES).take_while(is_part).count();
@@ -135,8 +131,7 @@ impl Search<'_> {
         let Some(key) = self.entry.key.as_str() else { return self.suspects };
         let mut is_unknown = key == LOOKUP_OPTIONS || self.site.lacks_module_of(key);
         let mut agreed = HashSet::new();
-        if let Some(ty) = self.site.code.parameter(key).and_then(|parameter| parameter.ty.as_ref())
-        {
+        if let Some(ty) = self.site.code.type_of_parameter(key) {
             let as_read = self.verdict(&ty.text, &[]);
             is_unknown |= as_read.is_unresolved;
             let place = |problem: &Problem| (problem.origin, problem.is_incomplete);
@@ -176,9 +171,7 @@ impl Search<'_> {
         let quoted = if let Some(map) = value.as_map() {
             Value::map(map.iter().map(entry).collect::<Vec<_>>())
         } else if let Some(list) = value.as_seq() {
-            Value::list(
-                list.iter().map(|element| self.quoted(element, strings)).collect::<Vec<_>>(),
-            )
+            Value::list(list.iter().map(|part| self.quoted(part, strings)).collect::<Vec<_>>())
         } else if let Some(text) = string(value.origin()) {
             Value::string(text)
         } else {

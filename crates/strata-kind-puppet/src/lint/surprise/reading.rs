@@ -1,7 +1,8 @@
-//! The ways in which YAML 1.1 reads a scalar differently from how it looks.
+//! The ways in which YAML 1.1 reads a scalar differently from how it looks, and what `yaml-surprise` says of each.
 
 use strata_value::{CapsuleData, Kind, Value};
 
+/// [`Self::reason`] describes each.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reading {
     Switch,
@@ -10,7 +11,7 @@ pub(super) enum Reading {
     Commas,
     Underscores,
     LostDigits,
-    /// The one symbol that Puppet accepts.
+    /// `:default`, the one symbol that Puppet accepts.
     Default,
     Symbol,
     /// A key inside a value that is neither a string nor a number.

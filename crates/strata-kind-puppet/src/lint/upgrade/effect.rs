@@ -1,4 +1,4 @@
-//! What one cause does to one host.
+//! Compares the catalogs of one host before and after an upgrade, for `lint --upgrade`, and words the difference.
 
 use std::fmt;
 
@@ -10,10 +10,10 @@ use strata_value::Value;
 
 use crate::catalog::HostCatalog;
 
-/// The worst comes first.
+/// What a cause, such as a missing legacy fact, does to one host. The worst comes first.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Effect {
-    /// With the error, unless the cause says it.
+    /// It holds the error, unless the message of the cause says it already.
     Fails(Option<String>),
     MayFail,
     /// Such as `lose Package[a], and change File[/b]`.
@@ -31,10 +31,8 @@ impl Effect {
                 return Self::Fails(errors.iter().next().map(|error| error.message.clone()));
             }
         };
-        let mut may_fail = new
-            .possible_errors
-            .iter()
-            .any(|error| !old.possible_errors.iter().any(|old| old == error));
+        let is_old = |error| old.possible_errors.iter().any(|old| old == error);
+        let mut may_fail = !new.possible_errors.iter().all(is_old);
         for hazard in new.hazards.iter().filter(|hazard| !old.hazards.contains(hazard)) {
             match hazard {
                 Hazard::Strict(error, true) => return Self::Fails(Some(error.message.clone())),
@@ -53,26 +51,29 @@ impl Effect {
     }
 }
 
+/// Words the differences between two catalogs, such as `lose Package[a]` and `change File[/b]`.
 fn changes(old: &Catalog, new: &Catalog) -> Vec<String> {
     const SHOWN: usize = 3;
-    let [old, new] = [old, new].map(applied);
-    let [old_names, new_names] =
-        [&old, &new].map(|all| all.iter().cloned().collect::<HashMap<_, _>>());
-    let (mut lost, mut changed, mut doubtful) = <(Vec<_>, Vec<_>, Vec<_>)>::default();
+    let old = listed_resources(old);
+    let new = listed_resources(new);
+    let old_names: HashSet<_> = old.iter().map(|(name, _)| name.as_str()).collect();
+    let new_by_name: HashMap<_, _> = new.iter().cloned().collect();
+    let attributes = |resource: &Resource| Value::map(resource.parameters.clone());
+    let [mut lost, mut changed, mut doubtful] = [const { Vec::new() }; 3];
     for (name, resource) in &old {
-        let attributes = |resource: &Resource| Value::map(resource.parameters.clone());
-        match new_names.get(name).map(|other| differs(&attributes(resource), &attributes(other))) {
-            Some(Some(false)) => {}
-            None if resource.condition.is_none() => lost.push(name.as_str()),
-            Some(Some(true)) => changed.push(name.as_str()),
-            _ => doubtful.push(name.as_str()),
-        }
+        let names = match new_by_name.get(name) {
+            Some(other) => match differs(&attributes(resource), &attributes(other)) {
+                Some(false) => continue,
+                Some(true) => &mut changed,
+                None => &mut doubtful,
+            },
+            None if resource.condition.is_none() => &mut lost,
+            None => &mut doubtful,
+        };
+        names.push(name.as_str());
     }
-    let gained = new
-        .iter()
-        .map(|named| named.0.as_str())
-        .filter(|name| !old_names.contains_key(*name))
-        .collect();
+    let new_names = new.iter().map(|(name, _)| name.as_str());
+    let gained = new_names.filter(|name| !old_names.contains(name)).collect();
     let mut phrases = Vec::new();
     for (verb, names) in
         [("lose", lost), ("gain", gained), ("change", changed), ("perhaps change", doubtful)]
@@ -84,21 +85,19 @@ fn changes(old: &Catalog, new: &Catalog) -> Vec<String> {
     phrases
 }
 
-/// Leaves out the classes and instances whose contents speak for them.
-fn applied(catalog: &Catalog) -> Vec<(String, &Resource)> {
+/// Lists the resources with their names. A class or a defined type is left out if its contents are listed instead.
+fn listed_resources(catalog: &Catalog) -> Vec<(String, &Resource)> {
     let declarers: HashSet<_> =
         catalog.resources.iter().filter_map(|resource| resource.declared_by).collect();
     let unseen: HashSet<_> = catalog.gaps.iter().map(|gap| gap.span).collect();
-    let is_listed = |(at, it): &(usize, &Resource)| {
-        !declarers.contains(at) && (it.ty != "Class" || unseen.contains(&it.span))
-    };
-    catalog
-        .resources
-        .iter()
-        .enumerate()
-        .filter(is_listed)
-        .map(|(_, it)| (it.reference(), it))
-        .collect()
+    let mut listed = Vec::new();
+    for (at, resource) in catalog.resources.iter().enumerate() {
+        let is_known_class = resource.ty == "Class" && !unseen.contains(&resource.span);
+        if !declarers.contains(&at) && !is_known_class {
+            listed.push((resource.reference(), resource));
+        }
+    }
+    listed
 }
 
 impl fmt::Display for Effect {

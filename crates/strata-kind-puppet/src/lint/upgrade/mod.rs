@@ -31,8 +31,9 @@ use search::Removals;
 /// The most places, and the most distinct effects, that one finding shows.
 const MAX_SHOWN: usize = 6;
 
+/// A reason why the upgrade may break hosts. Each gets one finding.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum Cause {
+pub(super) enum Cause {
     LegacyFact(String),
     /// A message, and its help.
     Other(String, Option<String>),
@@ -53,6 +54,7 @@ pub(super) struct Impact {
     effect: Effect,
 }
 
+/// What the upgrade does to one host.
 #[derive(Default)]
 struct HostPreview {
     has_catalog_today: bool,
@@ -63,7 +65,7 @@ struct HostPreview {
     assumptions: BTreeSet<Assumption>,
 }
 
-/// The fleets follow Puppet 7 and Puppet 8.
+/// Previews the upgrade for all hosts. The old fleet follows Puppet 7, and the new one Puppet 8.
 pub(super) fn check(site: &Site, fleets: OldAndNew<&Fleet>, report: &mut Report) {
     let fleets = Fleet::typical_pair(fleets).unwrap_or(fleets);
     for fleet in fleets {
@@ -92,7 +94,7 @@ pub(super) fn check(site: &Site, fleets: OldAndNew<&Fleet>, report: &mut Report)
     let outgrown: BTreeSet<_> = outgrown.iter().map(|span| line_of(site, *span)).collect();
     let mut mentions = search::own_code(site, &removals);
     mentions.retain(|(_, place)| !outgrown.contains(&line_of(site, *place)));
-    add_causes(site, &names, all, mentions, report);
+    add_findings(site, &names, all, mentions, report);
     report.catalogs = Some(hosts.len());
     for ((_, verdict), names) in verdicts {
         report.hosts_by_verdict.push((verdict, names.into_iter().map(str::to_owned).collect()));
@@ -100,7 +102,7 @@ pub(super) fn check(site: &Site, fleets: OldAndNew<&Fleet>, report: &mut Report)
     super::catalogs::add_limits(fleets.old, &missing_modules, &assumptions, report);
 }
 
-/// Returns its rank and its words.
+/// Sums up a host in words, with their rank in the summary.
 fn verdict(preview: &HostPreview) -> (u8, &'static str) {
     if !preview.has_catalog_today {
         return (5, "not previewed, for lack of a catalog today");
@@ -114,6 +116,7 @@ fn verdict(preview: &HostPreview) -> (u8, &'static str) {
     }
 }
 
+/// Takes one host through the steps of the header. `in_tokens` are the facts that levels and data read.
 fn preview(
     OldAndNew { old, new }: OldAndNew<&Fleet>,
     host: HostId,
@@ -168,6 +171,7 @@ struct Trial<'t> {
 }
 
 impl Trial<'_> {
+    /// Takes steps 2 to 4 of the header.
     fn add_impacts(&self, impacts: &mut Vec<Impact>) {
         let Self { fleets: OldAndNew { old, new }, host, today, .. } = *self;
         let facts = self.named_facts();
@@ -210,6 +214,7 @@ impl Trial<'_> {
             impacts.push(of_fact(today, fact, effect));
         }
 
+        // The upgrade as a whole may be worse than any single cause explains.
         let worst = impacts.iter().map(|impact| &impact.effect).min().unwrap_or(&Effect::Nothing);
         if outcome < *worst && std::mem::discriminant(&outcome) != std::mem::discriminant(worst) {
             let hint = "look for code that takes `$facts` or all variables as a whole, or falls back from one legacy fact to another";
@@ -219,7 +224,8 @@ impl Trial<'_> {
         }
     }
 
-    /// Code that lists all variables reads a hundred legacy facts. This leaves out those that nothing names.
+    /// Lists the legacy facts that the host reads. Code that lists all variables reads a hundred, so then only those
+    /// count that some code or token names.
     fn named_facts(&self) -> BTreeSet<&str> {
         let catalog = &self.today.catalog;
         let mut facts = legacy_facts_of(self.today);
@@ -237,6 +243,7 @@ fn new_errors<'c>(old: &Catalog, new: &'c Catalog) -> impl Iterator<Item = &'c D
     new.tolerated_errors.iter().filter(|error| !is_among(error, &old.tolerated_errors))
 }
 
+/// Lists the calls of removed functions, and what strict mode refuses. An error at such a call makes that call worse.
 fn of_hazards(catalog: &Catalog) -> Vec<Impact> {
     let mut impacts = Vec::new();
     for hazard in &catalog.hazards {
@@ -271,12 +278,8 @@ fn of_error(error: &Diagnostic, effect: Effect) -> Impact {
 }
 
 fn legacy_facts_of(compiled: &HostCatalog) -> BTreeSet<&str> {
-    compiled
-        .facts
-        .iter()
-        .map(|name| fact_in(name))
-        .filter(|fact| legacy_facts::is_legacy(fact))
-        .collect()
+    let facts = compiled.facts.iter().map(|name| fact_in(name));
+    facts.filter(|fact| legacy_facts::is_legacy(fact)).collect()
 }
 
 /// Returns `os` for `facts.os.name`, and for `::os`.
@@ -285,6 +288,7 @@ fn fact_in(variable: &str) -> &str {
     name.strip_prefix("facts.").unwrap_or(name).split('.').next().unwrap_or(name)
 }
 
+/// Locates the code that lists all variables.
 fn listings_in(catalog: &Catalog) -> Vec<Span> {
     let places = catalog.hazards.iter().filter_map(|hazard| match hazard {
         Hazard::AllVariables(place) => Some(*place),
@@ -293,6 +297,7 @@ fn listings_in(catalog: &Catalog) -> Vec<Span> {
     places.collect()
 }
 
+/// Locates the code that reads a legacy fact.
 fn places_of(catalog: &Catalog, fact: Key) -> Vec<Span> {
     let places = catalog.hazards.iter().filter_map(|hazard| match hazard {
         Hazard::LegacyFact(name, place) if *name == fact => Some(*place),
@@ -326,17 +331,8 @@ pub(super) fn absent_facts(fleet: &Fleet, host: HostId, compiled: &HostCatalog) 
     impacts
 }
 
+/// Makes one finding for each cause. `mentions` are the places that the [`search`] has found in the text of code.
 pub(super) fn add_findings(
-    site: &Site,
-    names: &[&str],
-    impacts: Vec<(HostId, Impact)>,
-    report: &mut Report,
-) {
-    add_causes(site, names, impacts, Vec::new(), report);
-}
-
-/// `mentions` are the places that the search has found, whether or not a host runs them.
-fn add_causes(
     site: &Site,
     names: &[&str],
     impacts: Vec<(HostId, Impact)>,
@@ -367,10 +363,8 @@ fn add_causes(
             Cause::LegacyFact(fact) => {
                 places.extend(tokens(site).filter(|(name, _)| *name == fact).map(|(_, span)| span));
                 let message = format!("agents of Puppet 8 do not send the legacy fact `{fact}`");
-                Diagnostic {
-                    hint: legacy_facts::advice(&fact),
-                    ..Rule::LegacyFact.finding(message)
-                }
+                let hint = legacy_facts::advice(&fact);
+                Diagnostic { hint, ..Rule::LegacyFact.finding(message) }
             }
             Cause::Other(message, hint) => Diagnostic { hint, ..Rule::Upgrade.finding(message) },
         };
@@ -402,6 +396,7 @@ fn tokens(site: &Site) -> impl Iterator<Item = (&str, Span)> {
     variables.map(|variable| (fact_in(&variable.name), variable.span))
 }
 
+/// Adds a note for each distinct effect, with its hosts.
 fn add_effects(finding: &mut Diagnostic, names: &[&str], effects: BTreeMap<HostId, Effect>) {
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (host, effect) in effects {
@@ -418,7 +413,7 @@ fn add_effects(finding: &mut Diagnostic, names: &[&str], effects: BTreeMap<HostI
     }
 }
 
-/// The site's own files come first.
+/// Points a finding at its places, one for each line. The site's own files come first.
 fn with_places(site: &Site, mut finding: Diagnostic, places: BTreeSet<Span>) -> Diagnostic {
     let mut lines = BTreeMap::new();
     for span in places {

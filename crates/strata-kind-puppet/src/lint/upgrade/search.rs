@@ -1,6 +1,6 @@
-//! Finds the causes that the text of code shows, whether or not a host runs it.
+//! Searches the text of code for what Puppet 8 would break, whether or not a host runs that code.
 //!
-//! A site is searched as a whole. Other people's modules have much code for other systems, so only their
+//! All of a site's own code is searched. Other people's modules have much code for other systems, so only their
 //! [removals](Removals) count, and only in the files that hosts use.
 
 use std::collections::BTreeMap;
@@ -29,7 +29,7 @@ const REMOVED_FROM_RUBY: [(&str, &str, &str); 6] = [
 
 const RUBY: &str = "Ruby 3.2, which comes with Puppet 8,";
 
-/// The uses of what Ruby, Puppet or stdlib no longer has, and that no evaluation shows. They are by file.
+/// For each file, its uses of names that Ruby, Puppet or stdlib no longer has. An evaluation does not show these.
 pub(super) struct Removals(BTreeMap<String, Vec<Impact>>);
 
 impl Removals {
@@ -68,7 +68,7 @@ pub(super) fn own_code(site: &Site, removals: &Removals) -> Vec<(Cause, Span)> {
     all
 }
 
-/// The upgrade replaces that module.
+/// Whether a file is in stdlib, which the upgrade replaces.
 fn is_of_stdlib(file: &CodeFile) -> bool {
     file.place.module() == Some("stdlib")
 }
@@ -79,7 +79,8 @@ fn text_of(site: &Site, file: &CodeFile) -> Option<(Arc<SourceFile>, Language)> 
     Some((Arc::clone(parsed.source()), language))
 }
 
-/// Each agent runs all custom facts. It runs a type or a provider only if its catalog has that.
+/// Searches the Ruby that agents run. They run all custom facts, but a type or a provider only if a catalog has it.
+/// So the types and providers of other people's modules are left out.
 fn of_agents(site: &Site) -> Vec<Impact> {
     let mut directories = module_directories(&site.tree);
     directories.remove("stdlib");
@@ -108,12 +109,11 @@ fn in_ruby(source: &SourceFile) -> Vec<Impact> {
             let end = start + name.len();
             let before = text[..start].rsplit('\n').next().unwrap_or_default();
             // Neither a comment, a definition nor a test such as `respond_to?(:to_pson)` needs it.
-            let is_use = !before.trim_start().starts_with('#')
-                && !before
-                    .ends_with(|character| is_word(character) || matches!(character, '\'' | '"'))
-                && !["def ", "(:", " :", "defined?("].iter().any(|ending| before.ends_with(ending))
-                && !text[end..].starts_with(is_word);
-            if is_use {
+            let is_mere_mention = before.trim_start().starts_with('#')
+                || before.ends_with(['\'', '"'])
+                || ["def ", "(:", " :", "defined?("].iter().any(|ending| before.ends_with(ending));
+            let is_in_longer_word = before.ends_with(is_word) || text[end..].starts_with(is_word);
+            if !is_mere_mention && !is_in_longer_word {
                 places.push(source.span(start..end));
             }
         }

@@ -1,10 +1,11 @@
-//! Decides which key and which rule report a failed lookup.
+//! Decides which key and which rule report a lookup that fails in a [`Trial`].
+//!
+//! A *trail* lists the keys that tokens have led through, up to the error, each with the place of its token.
 
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::{AnyHost, Index as _, OptionsEntry, Outcome, Section};
 use strata_hiera::{Kind, Scope, code};
-use strata_site::lint::Rule;
-use strata_site::lint::location;
+use strata_site::lint::{Rule, location};
 use strata_site::model::HostId;
 use strata_site::model::source::span;
 use strata_value::{Key, Origin};
@@ -38,7 +39,7 @@ impl Trial<'_> {
         Some(Rule::MissingReference.adopt(error).at(at, "").label(cause, "the lookup fails here"))
     }
 
-    /// Whether another key fails too, and is in a loop or closer to the cause.
+    /// Whether the lookup of another key fails too, and is in a loop or has a trail shorter than `distance`.
     fn is_to_blame(&self, key: Key, distance: usize, host: Option<HostId>) -> bool {
         let view = self.cohort.view(self.cohort.hosts[0], Some(self.chain));
         let scope = host.map_or(&AnyHost as &dyn Scope, |host| &self.site.hosts[host]);
@@ -47,6 +48,7 @@ impl Trial<'_> {
             && (own.trail.len() < distance || own.trail.iter().any(|(next, _)| *next == key))
     }
 
+    /// Reports an error that is in the key's own values or options.
     fn own_failure(&self, mut error: Diagnostic) -> Option<Diagnostic> {
         let view = self.cohort.view(self.cohort.hosts[0], Some(self.chain));
         let options = view.options(self.key.into(), Section::Main).ok().flatten();

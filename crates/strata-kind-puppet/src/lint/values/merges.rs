@@ -37,6 +37,7 @@ impl Trial<'_> {
         Some(finding)
     }
 
+    /// Reports a merge that fails at a value, with a label at a value in another file.
     pub(super) fn cannot_merge(&self, error: Diagnostic, at: Span) -> Diagnostic {
         let file = self.site.sources().file_at(at.start).map(|file| file.base());
         let mut others = self.definitions().filter(|other| Some(other.file.text.base()) != file);

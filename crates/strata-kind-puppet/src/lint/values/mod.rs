@@ -1,8 +1,9 @@
 //! Looks up a key for all hosts, for `missing-reference`, `merge-conflict` and `type-mismatch`.
 //!
-//! If a cohort only may read some files, each of them is tried alone with the certain ones. Each trial
-//! first leaves variables unknown. Facts are filled in only if the result could be wrong for some host.
+//! A *cohort* is the hosts that read the same values of the key, and a *chain* is a list of such values, highest first.
+//! A [`Trial`] looks up one chain. It first leaves variables unknown, and fills in facts only if those could matter.
 //!
+//! If it is unknown whether a cohort reads some files, each of them is tried alone with the certain ones.
 //! Without facts, a host may read `roles/web.yaml` or `roles/db.yaml`, and surely reads `common.yaml`. That
 //! makes three trials: web over common, db over common, and common alone.
 
@@ -69,12 +70,8 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
             trial.run(&mut findings);
             // The result of a call does not go to the parameter.
             for (merge, required) in &calls {
-                Trial {
-                    strategy: merge.as_ref().unwrap_or(strategy),
-                    required: *required,
-                    ..trial
-                }
-                .run(&mut findings);
+                let strategy = merge.as_ref().unwrap_or(strategy);
+                Trial { strategy, required: *required, ..trial }.run(&mut findings);
             }
             if matches!(strategy, Strategy::First) {
                 checked.insert(chain[0].entry);
@@ -105,24 +102,22 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
 /// Whether the values of a key are checked against any type.
 pub(super) fn has_type(site: &Site, key: &str) -> bool {
     type_of_parameter(site, key).is_some()
-        || site
-            .code
-            .lookups(key)
-            .into_iter()
-            .any(|(call, _)| type_of_call(site, call, key).is_some())
+        || site.code.calls.of(key).any(|(call, _)| type_of_call(site, call, key).is_some())
 }
 
 fn type_of_parameter<'s>(site: &'s Site, key: &str) -> Option<RequiredType<'s>> {
-    let parameter = site.code.parameter(key).filter(|_| !site.lacks_module_of(key))?;
-    Some(RequiredType { ty: parameter.ty.as_ref()?, takes_null: parameter.default.is_some() })
+    let parameter = site.code.parameter(key)?;
+    let required =
+        RequiredType { ty: parameter.ty.as_ref()?, takes_null: parameter.default.is_some() };
+    (!site.lacks_module_of(key)).then_some(required)
 }
 
-/// With a dotted key, the type is that of a part. With a computed merge, the value is unknown.
+/// Returns the type that a call asks for, unless it reads only a part of the key, or computes its merge.
 fn type_of_call<'s>(site: &Site, call: &'s Lookup, key: &str) -> Option<RequiredType<'s>> {
     let is_checked = call.key.as_literal() == Some(key)
         && !matches!(call.merge, Merge::Computed)
         && !site.lacks_module_of(key);
-    Some(RequiredType { ty: call.ty.as_ref().filter(|_| is_checked)?, takes_null: false })
+    is_checked.then_some(RequiredType { ty: call.ty.as_ref()?, takes_null: false })
 }
 
 /// Lists the distinct merges and types of the calls that name the key.
@@ -164,7 +159,7 @@ fn chains(site: &Site, links: &[Link]) -> Vec<(Vec<Link>, bool)> {
 
 impl Trial<'_> {
     fn run(&self, findings: &mut Findings) {
-        // Only then can a finding name the hosts that it affects.
+        // A finding can name its hosts only if they surely read exactly this chain.
         let is_real = self.chain == self.cohort.chain
             && self.chain.iter().all(|link| self.site.is_certain(*link));
         let mut add =
@@ -186,7 +181,7 @@ impl Trial<'_> {
     fn judge(&self, host: Option<HostId>) -> (Vec<Diagnostic>, bool) {
         let Resolution { outcome, references, trail, is_partial, decisions, .. } =
             self.cohort.resolve(self.chain, Some(self.strategy), host);
-        let has_gaps = references.iter().any(|reference| reference.found_at.is_none());
+        let lacks_reference = references.iter().any(|reference| reference.found_at.is_none());
         let mut found = Vec::new();
         let mut is_decided = false;
         match outcome {
@@ -196,7 +191,7 @@ impl Trial<'_> {
                 for error in errors {
                     if let Some(finding) = self.in_loop(&trail) {
                         found.push(finding);
-                    } else if has_gaps {
+                    } else if lacks_reference {
                         // The failure may only be a consequence of a missing key.
                     } else if let Some(finding) = self.failed(error, &trail, host) {
                         found.push(finding.path(self.key));
@@ -204,8 +199,8 @@ impl Trial<'_> {
                 }
             }
             Outcome::Value(value) => {
-                (found, is_decided) = self.mismatches(&value, has_gaps);
-                if !has_gaps {
+                (found, is_decided) = self.mismatches(&value, lacks_reference);
+                if !lacks_reference {
                     for (path, decision) in &decisions {
                         found.extend(self.dropped(path, *decision));
                     }

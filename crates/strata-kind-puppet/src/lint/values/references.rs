@@ -1,9 +1,11 @@
-//! `missing-reference`. A finding belongs to the key that has the token, not to keys that refer to it.
+//! `missing-reference`: a token such as `%{lookup('db::port')}` finds no key, or leads back to its own key.
+//!
+//! A finding belongs to the key that has the token, not to keys that refer to it.
 
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::Use;
 use strata_hiera::{LookupKey, Reference};
-use strata_site::lint::Rule;
+use strata_site::lint::{Rule, did_you_mean_or};
 use strata_site::model::source::span;
 use strata_value::{Key, Origin};
 
@@ -18,12 +20,8 @@ impl Trial<'_> {
             token.origin == reference.asked_at && token.name.as_str() == reference.key
         })?;
         let message = format!("`{}` refers to `{}`, which is not found", self.key, reference.key);
-        Some(
-            Rule::MissingReference
-                .finding(message)
-                .at(token.span, "this expands to nothing")
-                .hint(self.advice(&token.name)),
-        )
+        let finding = Rule::MissingReference.finding(message);
+        Some(finding.at(token.span, "this expands to nothing").hint(self.advice(&token.name)))
     }
 
     fn advice(&self, wanted: &LookupKey) -> String {
@@ -42,10 +40,8 @@ impl Trial<'_> {
             return "set it in the data; tokens do not see the defaults of class parameters"
                 .to_owned();
         }
-        match self.site.similar_key(name).filter(|close| *close != self.key) {
-            Some(close) => format!("did you mean `{close}`?"),
-            None => "correct the name, or set the key".to_owned(),
-        }
+        let close = self.site.similar_key(name).filter(|close| *close != self.key);
+        did_you_mean_or(close, "correct the name, or set the key")
     }
 
     /// Reports a loop that the key is part of.
@@ -75,6 +71,7 @@ impl Trial<'_> {
         Some(finding)
     }
 
+    /// Lists the tokens in the chain that look up a key.
     pub(super) fn tokens(&self) -> impl Iterator<Item = &Use<LookupKey>> {
         self.definitions().flat_map(|definition| &definition.tokens.keys)
     }

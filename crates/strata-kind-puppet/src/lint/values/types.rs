@@ -1,4 +1,4 @@
-//! `type-mismatch`.
+//! `type-mismatch`: the result of a [`Trial`] does not fit the type of its class parameter, or that in a call.
 
 use strata_diagnostics::{Diagnostic, Severity, Span};
 use strata_hiera::types::{MAX_PROBLEMS, Mismatch, PathStep, Problem};
@@ -10,9 +10,13 @@ use strata_value::Value;
 use super::{Trial, in_entry};
 
 impl Trial<'_> {
-    /// Returns the findings, and whether the content of unknown strings could add none.
-    /// With `has_gaps`, some token found no key.
-    pub(super) fn mismatches(&self, value: &Value, has_gaps: bool) -> (Vec<Diagnostic>, bool) {
+    /// Returns the findings, and whether they are all there are, whatever the unknown strings in the value turn out to be.
+    /// With `lacks_reference`, some token found no key.
+    pub(super) fn mismatches(
+        &self,
+        value: &Value,
+        lacks_reference: bool,
+    ) -> (Vec<Diagnostic>, bool) {
         let Some(super::RequiredType { ty, takes_null }) = self.required else {
             return (Vec::new(), true);
         };
@@ -24,8 +28,8 @@ impl Trial<'_> {
         let has_stopped = verdict.problems.len() >= MAX_PROBLEMS;
         let mut findings = Vec::new();
         for problem in verdict.problems {
-            let may_come_from_gap = has_gaps && !self.is_literal(&problem);
-            if !may_come_from_gap && !self.may_be_cured(&problem) {
+            let may_be_consequence = lacks_reference && !self.is_literal(&problem);
+            if !may_be_consequence && !self.may_be_cured(&problem) {
                 findings.push(self.mismatch(problem, ty.span));
             }
         }
@@ -55,11 +59,7 @@ impl Trial<'_> {
                     let lists = parts.iter().filter_map(|part| part.as_seq());
                     parts = lists.flat_map(|list| list.iter()).collect();
                     // A merge moves the elements.
-                    if matches!(self.strategy, Strategy::First) {
-                        Some(at.to_string())
-                    } else {
-                        None
-                    }
+                    matches!(self.strategy, Strategy::First).then(|| at.to_string())
                 }
                 PathStep::Entry(key) | PathStep::Key(key) => {
                     parts = parts.iter().filter_map(|part| part.as_map()?.get(*key)).collect();

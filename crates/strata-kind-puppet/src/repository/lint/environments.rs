@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Fix, count, one_line};
 use strata_repository::real;
-use strata_site::lint::{Rule, withhold};
+use strata_site::lint::{Rule, file_and_offset, has_rule, withhold};
 
 use super::Checked;
 use crate::Site;
@@ -52,48 +52,43 @@ pub(super) fn unchecked_notice(
 
 /// Returns the file and the offset of a finding about dead data.
 fn dead_place(finding: &Diagnostic, site: &Site) -> Option<(PathBuf, usize)> {
-    if !DEAD.iter().any(|rule| rule.code() == finding.code) {
+    if !has_rule(finding, &DEAD) {
         return None;
     }
-    let (file, range) = site.sources().resolve(finding.primary.as_ref()?.span)?;
-    Some((real(file.name()), range.start))
+    let (file, offset) = file_and_offset(finding, site.sources())?;
+    Some((real(file), offset))
 }
 
-impl Checked {
-    /// Lists the files that have dead data.
-    pub(super) fn files_with_dead_data(&self) -> HashSet<PathBuf> {
-        let places =
-            self.report.findings.iter().filter_map(|finding| dead_place(finding, &self.site));
-        places.map(|(file, _)| file).collect()
-    }
+pub(super) fn files_with_dead_data(Checked { site, report, .. }: &Checked) -> HashSet<PathBuf> {
+    let places = report.findings.iter().filter_map(|finding| dead_place(finding, site));
+    places.map(|(file, _)| file).collect()
+}
 
-    /// Drops the findings that do not hold in another environment, and the fixes that it does not share.
-    pub(super) fn confirm_in(&mut self, other: &Self, environment: &str) {
-        let read = files_of(&other.site);
-        // The dead data of the other environment, each with its fix there.
-        let mut dead_there = HashMap::new();
-        for finding in &other.report.findings {
-            if let Some(place) = dead_place(finding, &other.site) {
-                dead_there.insert(place, finding.fix.as_ref());
-            }
+/// Drops the findings that do not hold in the `other` environment, and the fixes that it does not share.
+pub(super) fn confirm_in(checked: &mut Checked, other: &Checked, environment: &str) {
+    let read_there = files_of(&other.site);
+    // The dead data of the other environment, each with its fix there.
+    let mut dead_there = HashMap::new();
+    for finding in &other.report.findings {
+        if let Some(place) = dead_place(finding, &other.site) {
+            dead_there.insert(place, finding.fix.as_ref());
         }
-        self.report.findings.retain_mut(|finding| {
-            let Some(place) = dead_place(finding, &self.site) else { return true };
-            let (file, _) = &place;
-            if !read.contains(file) {
-                return true;
-            }
-            let Some(fix_there) = dead_there.get(&place) else { return false };
-            if fix_there.map(new_texts) != finding.fix.as_ref().map(new_texts) {
-                let reason = format!("it is not proved safe for the environment `{environment}`");
-                withhold(finding, &reason);
-            }
-            true
-        });
     }
+    checked.report.findings.retain_mut(|finding| {
+        let Some((file, offset)) = dead_place(finding, &checked.site) else { return true };
+        if !read_there.contains(&file) {
+            return true;
+        }
+        let Some(fix_there) = dead_there.get(&(file, offset)) else { return false };
+        if fix_there.map(new_texts) != finding.fix.as_ref().map(new_texts) {
+            let reason = format!("it is not proved safe for the environment `{environment}`");
+            withhold(finding, &reason);
+        }
+        true
+    });
 }
 
-/// Lists the texts that a fix inserts. At one place, they tell a removal from each rename.
+/// Lists the texts that a fix inserts. Two fixes of one key are the same if these are equal.
 fn new_texts(fix: &Fix) -> Vec<&str> {
     fix.edits.iter().map(|edit| edit.text.as_str()).collect()
 }

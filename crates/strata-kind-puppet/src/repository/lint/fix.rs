@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_repository::lint::Fixes;
-use strata_repository::lint::fix::{Drafts, MAX_ROUNDS, withhold_refused};
+use strata_repository::lint::fix::{Drafts, in_rounds};
 use strata_repository::lint::mentions::Mentions;
 use strata_repository::real;
-use strata_site::lint::Rule;
+use strata_site::lint::{Change, Rule};
 
 use super::environments::files_of;
 use super::{Checked, Linter};
@@ -25,29 +25,20 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
         |finding: &&Diagnostic| finding.code == Rule::DuplicateKey.code() && !finding.hide_source;
     let duplicates = checked.report.findings.iter().filter(is_shown);
     let with_duplicates = duplicates.filter_map(|finding| finding.path.clone()).collect();
-    let mut mentions = mentions(linter, &checked.site, &version);
-    let mut findings = 0;
-    for _ in 0..MAX_ROUNDS {
-        mentions.withhold_fixes(&mut checked.report, checked.site.sources());
-        let changes = crate::lint::changes(&checked.site, &checked.report.findings);
-        if changes.is_empty() {
-            withhold_refused(&mut checked.report);
-            break;
-        }
-        let mut paths = BTreeSet::new();
-        for change in &changes {
-            findings += change.fixed;
-            paths.insert(real(&change.path));
-            drafts.apply(change);
-        }
+    let mentions = mentions(linter, &checked.site, &version);
+    let changes_of =
+        |checked: &Checked| crate::lint::changes(&checked.site, &checked.report.findings);
+    let check_after = |changes: &[Change]| {
         // Only the changed files are parsed again.
+        let paths: BTreeSet<_> = changes.iter().map(|change| real(&change.path)).collect();
         version.store = Arc::new(version.store.without(|path| paths.contains(&real(path))));
-        checked = linter.check(&version)?;
-    }
-    Ok((Fixes { files: drafts.changed(), findings, with_duplicates, has_hcl: false }, checked))
+        linter.check(&version)
+    };
+    let fixes = in_rounds(&drafts, &mut checked, mentions, changes_of, check_after)?;
+    Ok((Fixes { with_duplicates, ..fixes }, checked))
 }
 
-/// Prepares the search of all files but the data of any environment, Puppet code and third-party modules.
+/// Prepares the search for other readers of a key. It skips the data of all environments, Puppet code and third-party modules.
 ///
 /// Templates are searched, because a script that one of them makes can read the data too.
 fn mentions<'l>(linter: &'l Linter<'_>, site: &Site, version: &Version) -> Mentions<'l> {
@@ -60,7 +51,8 @@ fn mentions<'l>(linter: &'l Linter<'_>, site: &Site, version: &Version) -> Menti
         }
     }
     let modules = crate::module_directories(&site.tree).into_values();
-    let third_party: Vec<_> = modules.filter(|it| site.code.is_external(it)).map(real).collect();
+    let third_party: Vec<_> =
+        modules.filter(|path| site.code.is_external(path)).map(real).collect();
     let is_own = |path: &Path| {
         data.contains(path)
             || path.ends_with("hiera.yaml")

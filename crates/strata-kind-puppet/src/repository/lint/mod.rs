@@ -1,4 +1,6 @@
-//! Lints one environment of a Hiera tree, and confirms its findings with the other hosts and environments.
+//! Runs `strata lint` on one environment of a Hiera tree. The rules themselves are in [`crate::lint`].
+//!
+//! This file reads the hosts, chooses the files, and confirms the findings with the other hosts and environments.
 
 mod environments;
 mod fix;
@@ -9,20 +11,19 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Files, OldAndNew};
 use strata_hiera::{Dialect, Facts};
-use strata_repository::lint::filter::{Filter, confirm};
-use strata_repository::lint::fix::withhold_outside;
+use strata_repository::lint::filter::Filter;
 use strata_repository::lint::since::Baseline;
 use strata_repository::lint::{
     Fixes, LintOptions, Linted, LintedHosts, check_staged, note_missing_hosts,
 };
 use strata_repository::{Repository, real};
 use strata_secrets::HieraEyaml;
-use strata_site::lint::{self, Settings};
+use strata_site::lint::{Report, Settings};
 
 use super::modules::Modules;
 use super::{PuppetSite, TreeSetup, Version, layout};
 use crate::{Fleet, Site, samples};
-use environments::{files_of, unchecked_notice};
+use environments::{confirm_in, files_of, files_with_dead_data, unchecked_notice};
 
 struct Linter<'a> {
     site: PuppetSite<'a>,
@@ -36,29 +37,26 @@ struct Linter<'a> {
     home: PathBuf,
     /// The other environments. Their hosts are read on first use.
     others: Vec<(String, OnceLock<Vec<Facts>>)>,
-    /// What no check of this run can see.
+    /// The notices about what this run leaves out, such as the other environments.
     notices: Vec<Diagnostic>,
 }
 
-/// The findings in one version of the files.
-struct Checked {
-    site: Site,
-    report: lint::Report,
-    /// The number of findings that `--since` hides.
-    older: usize,
-}
+type Checked = strata_repository::lint::Checked<Site>;
 
 /// Checks one environment against its Puppet code and its hosts.
 pub(super) fn lint(site: PuppetSite<'_>, options: &LintOptions) -> Result<Linted, Diagnostics> {
     let linter = Linter::new(site, options)?;
-    let (fixes, Checked { site, report, older }) = if linter.is_fixing() {
+    let (fixes, Checked { site, sources, report, older }) = if options.makes_fixes() {
         fix::plan(&linter)?
+    } else if options.staged {
+        let check = |files| linter.check(&linter.version_of(files));
+        (Fixes::default(), check_staged(&linter.repository, &linter.module_path, check)?)
     } else {
-        (Fixes::default(), linter.check_chosen_files()?)
+        (Fixes::default(), linter.check(site.version)?)
     };
     Ok(Linted {
         about: Fleet::ABOUT,
-        sources: Arc::clone(site.sources()),
+        sources,
         report,
         older,
         hosts: linter.hosts.checked().len(),
@@ -82,13 +80,9 @@ impl<'a> Linter<'a> {
         if options.fix && !options.diff {
             repository.check_site_file(&home, &site.settings)?;
             if trees.is_a_guess() {
-                let error = Diagnostic::error(
-                    "usage",
-                    "`--fix` needs to know which hierarchy the hosts read",
-                );
-                return Err(error
-                    .hint("if it is this one, run `strata init`; otherwise pass `--config`")
-                    .into());
+                let message = "`--fix` needs to know which hierarchy the hosts read";
+                let hint = "if it is this one, run `strata init`; otherwise pass `--config`";
+                return Err(Diagnostic::error("usage", message).hint(hint).into());
             }
         }
         let environment = tree.environment().filter(|_| trees.has_environments());
@@ -99,7 +93,7 @@ impl<'a> Linter<'a> {
         let sparse = repository.sparse_notice(&directories).filter(|_| !options.staged);
         let mut settings = filter.settings(&site, options);
         settings.is_sparse = sparse.is_some();
-        settings.is_fixing = options.fix || options.diff;
+        settings.is_fixing = options.makes_fixes();
 
         let mut others = layout::environments(trees)?;
         others.retain(|name| Some(name.as_str()) != tree.environment());
@@ -120,9 +114,7 @@ impl<'a> Linter<'a> {
         if let Some(name) = &options.since {
             let lint = |files: Arc<dyn Files>| {
                 let hosts = linter.hosts.as_in(&*files, &site);
-                let version = Version::of(Modules::new(site.setup).beside(files));
-                let Checked { site, report, .. } = linter.unfiltered(&version, &hosts)?;
-                Ok((report, Arc::clone(site.sources())))
+                linter.unfiltered(&linter.version_of(files), &hosts)
             };
             linter.filter.baseline =
                 Some(Baseline::read(name, &linter.repository.root, &linter.module_path, lint)?);
@@ -130,6 +122,12 @@ impl<'a> Linter<'a> {
         Ok(linter)
     }
 
+    /// Puts the installed modules beside the files of a revision, or the staged ones.
+    fn version_of(&self, files: Arc<dyn Files>) -> Version {
+        Version::of(Modules::new(self.site.setup).beside(files))
+    }
+
+    /// Lints the selected hosts, and keeps what also holds for the other hosts and environments.
     fn unfiltered(&self, version: &Version, hosts: &LintedHosts) -> Result<Checked, Diagnostics> {
         let trees = self.site.setup;
         if self.options.upgrade {
@@ -143,7 +141,7 @@ impl<'a> Linter<'a> {
         self.confirm_in_others(&mut whole, version)?;
         let Some(selected) = &hosts.selected else { return Ok(whole) };
         let mut checked = self.lint_hosts(trees, selected, version)?;
-        confirm(&mut checked.report, checked.site.sources(), &whole.report, whole.site.sources());
+        checked.confirm(&whole);
         Ok(checked)
     }
 
@@ -154,7 +152,7 @@ impl<'a> Linter<'a> {
         version: &Version,
     ) -> Result<Site, Diagnostics> {
         let mut tree = version.tree(options, None)?;
-        if self.is_fixing() {
+        if self.options.makes_fixes() {
             // An encrypted value can look up the key that is about to be removed.
             tree = tree.with_decrypt(Arc::new(HieraEyaml::new()));
         }
@@ -172,7 +170,7 @@ impl<'a> Linter<'a> {
             return Ok(self.lint(site));
         }
         let fleet = self.fleet(trees, hosts, version)?;
-        Ok(Checked { report: site.lint_with_catalogs(&fleet, &self.settings), site, older: 0 })
+        Ok(checked(site.lint_with_catalogs(&fleet, &self.settings), site))
     }
 
     fn preview_upgrade(&self, version: &Version) -> Result<Checked, Diagnostics> {
@@ -183,14 +181,10 @@ impl<'a> Linter<'a> {
         trees.dialect = Some(Dialect::Puppet7);
         let old = self.fleet(&trees, hosts, version)?;
         let site = self.open(&trees, hosts, version)?;
-        Ok(Checked {
-            report: site.lint_upgrade(OldAndNew { old: &old, new: &new }, &self.settings),
-            site,
-            older: 0,
-        })
+        Ok(checked(site.lint_upgrade(OldAndNew { old: &old, new: &new }, &self.settings), site))
     }
 
-    /// Without hosts, it has those of the working tree's list, or else the samples of that version.
+    /// Makes the fleet whose catalogs are checked. Without `hosts`, it takes the working tree's list of hosts, or else samples.
     fn fleet(
         &self,
         trees: &TreeSetup,
@@ -209,33 +203,21 @@ impl<'a> Linter<'a> {
     }
 
     fn lint(&self, site: Site) -> Checked {
-        Checked { report: site.lint(&self.settings), site, older: 0 }
+        checked(site.lint(&self.settings), site)
     }
 
-    const fn is_fixing(&self) -> bool {
-        self.options.fix || self.options.diff
-    }
-
-    /// Checks the working tree, or the staged files.
-    fn check_chosen_files(&self) -> Result<Checked, Diagnostics> {
-        if !self.options.staged {
-            return self.check(self.site.version);
-        }
-        check_staged(&self.repository, &self.module_path, |files| {
-            self.check(&Version::of(Modules::new(self.site.setup).beside(files)))
-        })
-    }
-
-    /// Opening every environment takes long. So unless data is about to be removed, this takes the files
-    /// inside the environment's directory as its own.
+    /// Keeps a finding about dead data only if each other environment that reads its file agrees.
+    ///
+    /// Opening every environment takes long. So unless data is about to be removed, this assumes that no other
+    /// environment reads the files inside this one's directory.
     fn confirm_in_others(
         &self,
         checked: &mut Checked,
         version: &Version,
     ) -> Result<(), Diagnostics> {
         for (name, hosts) in &self.others {
-            let mut dead = checked.files_with_dead_data();
-            dead.retain(|file| self.is_fixing() || !file.starts_with(&self.home));
+            let mut dead = files_with_dead_data(checked);
+            dead.retain(|file| self.options.makes_fixes() || !file.starts_with(&self.home));
             if dead.is_empty() {
                 break;
             }
@@ -245,21 +227,24 @@ impl<'a> Linter<'a> {
             let options = self.site.setup.in_environment(Some(name));
             let site = self.open(&options, hosts, version)?;
             if !files_of(&site).is_disjoint(&dead) {
-                checked.confirm_in(&self.lint(site), name);
+                confirm_in(checked, &self.lint(site), name);
             }
         }
         Ok(())
     }
 
     fn check(&self, version: &Version) -> Result<Checked, Diagnostics> {
-        let Checked { site, mut report, .. } = self.unfiltered(version, &self.hosts)?;
-        withhold_outside(&mut report, site.sources(), &self.repository);
-        report.notices.extend(self.notices.iter().cloned());
-        report.notices.extend(site.unfetched_facts());
-        let older = self.filter.apply(&mut report, site.sources());
-        crate::lint::join_variables(&mut report.findings);
-        Ok(Checked { site, report, older })
+        let mut checked = self.unfiltered(version, &self.hosts)?;
+        checked.report.notices.extend(self.notices.iter().cloned());
+        checked.report.notices.extend(checked.site.unfetched_facts());
+        self.filter.apply(&mut checked, &self.repository);
+        crate::lint::join_variables(&mut checked.report.findings);
+        Ok(checked)
     }
+}
+
+fn checked(report: Report, site: Site) -> Checked {
+    Checked { sources: Arc::clone(site.sources()), site, report, older: 0 }
 }
 
 /// Reads the hosts, and says what a run does without any.

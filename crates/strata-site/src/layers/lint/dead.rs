@@ -1,4 +1,6 @@
-//! `never-wins` and `redundant`, by the method of [`strata_kind_puppet::lint::dead`]: each value is tried in each merge that has it.
+//! Finds the [dead values](crate::lint::dead) in a table of layers: `never-wins` and `redundant`.
+//!
+//! A *chain* lists the layers that give one host a key, lowest first. Each value is tried in each chain that has it.
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostic;
@@ -8,22 +10,12 @@ use strata_value::{Origin, Value};
 use crate::layers::values::Link;
 use crate::layers::{Keys, LayerId, LayeredFleet, RootKey};
 use crate::lint::Rule;
-use crate::lint::findings::{finding, is_replaced};
+use crate::lint::dead::{Effect, Verdict, finding, is_replaced};
 use crate::model::hosts::by_columns;
 use crate::model::marks::has_leaf;
 use crate::model::{HostId, parallel};
 
-/// The effect of a value on one merge.
-enum Effect {
-    /// It matters, or may do so.
-    Needed,
-    ReplacedBy(Origin),
-    /// A higher level has the same value.
-    Repeated,
-    /// A lower level gives the same result.
-    SameAs(Origin),
-}
-
+/// Tries the values of one root key.
 struct Trials<'f> {
     fleet: &'f LayeredFleet,
     key: &'f RootKey,
@@ -51,6 +43,7 @@ pub(super) fn check(fleet: &LayeredFleet) -> Vec<Diagnostic> {
     found.into_iter().map(|(_, finding)| finding).collect()
 }
 
+/// Finds the dead values of one root key, each with its layer. `hosts` has one host for each distinct result.
 fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId, Diagnostic)> {
     let name = key.name.root();
     let mut chains = HashSet::new();
@@ -66,6 +59,7 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
             return Vec::new();
         }
     }
+    // In a CCM document, a comment can give the key a rule. The key must then stay in `data`, which is layer 0.
     if key.has_rule {
         needed.insert(0);
     }
@@ -85,10 +79,15 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
     let mut findings = Vec::new();
     for (layer, (_, chains)) in uses {
         let own = &fleet.table.layers[layer];
-        let Some(entry) = own.values.entry(name).filter(|_| !fleet.is_code(own)) else {
+        if fleet.is_code(own) {
             continue;
-        };
-        let Some((rule, others)) = trials.verdict(layer, &entry.value, &chains) else { continue };
+        }
+        let Some(entry) = own.values.entry(name) else { continue };
+        let effects = chains.iter().map(|chain| trials.effect(layer, &entry.value, chain));
+        let Some(Verdict { rule, mut others }) = Verdict::of(effects) else { continue };
+        // Addresses depend on the order in which threads have read the files.
+        others.sort_by_cached_key(|other| fleet.place(*other));
+        others.dedup();
         if rule == Rule::Redundant {
             trials.removed.insert(layer);
         }
@@ -100,46 +99,16 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
 }
 
 impl Trials<'_> {
-    /// Returns `None` if some host needs the value, or if a higher level merely repeats it.
-    fn verdict(
-        &self,
-        layer: LayerId,
-        value: &Value,
-        chains: &[&[Link]],
-    ) -> Option<(Rule, Vec<Origin>)> {
-        let mut lower = Vec::new();
-        let mut higher = Vec::new();
-        let mut is_repeated = false;
-        for chain in chains {
-            match self.effect(layer, value, chain) {
-                Effect::Needed => return None,
-                Effect::SameAs(other) => lower.push(other),
-                Effect::ReplacedBy(other) => higher.push(other),
-                Effect::Repeated => is_repeated = true,
-            }
-        }
-        let (rule, mut others) = match (lower.is_empty(), is_repeated) {
-            (false, _) => (Rule::Redundant, lower),
-            (true, false) => (Rule::NeverWins, higher),
-            (true, true) => return None,
-        };
-        // Addresses depend on the order in which threads have read the files.
-        others.sort_by_cached_key(|it| self.fleet.place(*it));
-        others.dedup();
-        Some((rule, others))
-    }
-
-    fn effect(&self, layer: LayerId, value: &Value, chain: &[Link]) -> Effect {
+    /// Merges a chain with and without the `value` of a layer, and says what difference that makes.
+    fn effect(&self, layer: LayerId, value: &Value, chain: &[Link]) -> Effect<Origin> {
         let is_deep = self.key.deep_merge.is_some();
-        let merged = |chain: &[Link], is_without: bool| {
-            let is_gone = |id| self.removed.contains(&id) || is_without && id == layer;
-            self.fleet.merged(self.key, chain, is_gone, &mut NoLog)
+        let is_removed = |id| self.removed.contains(&id);
+        let with = |chain: &[Link]| self.fleet.merged(self.key, chain, is_removed, &mut NoLog);
+        let without = |chain: &[Link]| {
+            self.fleet.merged(self.key, chain, |id| id == layer || is_removed(id), &mut NoLog)
         };
-        let result = merged(chain, false);
-        if result.is_none()
-            || result != merged(chain, true)
-            || is_deep && self.has_expressions(chain)
-        {
+        let Some(result) = with(chain) else { return Effect::Needed };
+        if without(chain).as_ref() != Some(&result) || is_deep && self.has_expressions(chain) {
             return Effect::Needed;
         }
         let own = chain.iter().rposition(|link| link.layer == layer).unwrap_or_default();
@@ -149,35 +118,29 @@ impl Trials<'_> {
         let mut above = above.iter().filter_map(|link| self.place(*link));
         // In a merge the nearest value replaces it, and otherwise the highest one.
         let winner = if is_deep { above.next() } else { above.next_back() };
-        match (winner, next, &result) {
-            (Some(winner), _, Some(result)) if !is_deep => {
-                if result == value {
-                    Effect::Repeated
-                } else {
-                    Effect::ReplacedBy(winner)
-                }
-            }
-            (_, Some(next), _) if merged(up_to_here, false) == merged(up_to_here, true) => {
-                Effect::SameAs(next)
-            }
-            (Some(winner), _, Some(result)) if is_replaced(value, result) => {
-                Effect::ReplacedBy(winner)
-            }
+        match (winner, next) {
+            (Some(_), _) if !is_deep && result == *value => Effect::Repeated,
+            (Some(winner), _) if !is_deep => Effect::ReplacedBy(winner),
+            (_, Some(next)) if with(up_to_here) == without(up_to_here) => Effect::SameAs(next),
+            (Some(winner), _) if is_replaced(value, &result) => Effect::ReplacedBy(winner),
             _ => Effect::Repeated,
         }
     }
 
-    /// Where a layer sets the key or removes a part of it.
+    /// Returns where a layer sets the key, or removes a part of it.
     fn place(&self, link: Link) -> Option<Origin> {
         let name = self.key.name.root();
         let entry = self.fleet.entry(link, name).filter(|_| !self.removed.contains(&link.layer));
-        entry.map(|it| it.key_origin).or_else(|| Some(self.fleet.removals(link, name).next()?.1))
+        entry
+            .map(|entry| entry.key_origin)
+            .or_else(|| Some(self.fleet.removals(link, name).next()?.1))
     }
 
-    /// An expression in a document may give a map or a list, which then merges with the others.
+    /// Whether a value of the chain has an expression. It may give a map or a list, which then merges with the others.
     fn has_expressions(&self, chain: &[Link]) -> bool {
-        let is_expression =
-            |leaf: &Value| leaf.as_str().is_some_and(|it| it.contains("{{") || it.contains("${"));
+        let is_expression = |leaf: &Value| {
+            leaf.as_str().is_some_and(|text| text.contains("{{") || text.contains("${"))
+        };
         let mut entries =
             chain.iter().filter_map(|link| self.fleet.entry(*link, self.key.name.root()));
         self.fleet.table.rules.has_expressions

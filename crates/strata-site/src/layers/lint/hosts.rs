@@ -1,4 +1,4 @@
-//! Finds the hosts that fail: in their layers, in the evaluation, or before a run.
+//! The first step of a [`LayerLint`](super::LayerLint): finds the hosts whose values or resources have errors.
 
 use std::collections::BTreeMap;
 
@@ -11,14 +11,14 @@ use crate::model::hosts::{affected, by_columns};
 use crate::model::{HostId, parallel};
 use crate::secrets::{Secrets, content, hide_in_message, texts_in};
 
-/// Checks the resources of some hosts that share them.
+/// A kind's check of the resources that a group of hosts shares.
 pub type ResourceCheck<'c> = &'c (dyn for<'h> Fn(&'h [HostId], &mut HostMessages<'h>) + Sync);
 
 /// The messages about a group of hosts.
 #[derive(Default)]
 pub struct HostMessages<'h> {
     pub findings: Vec<(Diagnostic, &'h [HostId])>,
-    /// They name what could not be checked.
+    /// The notes about what could not be checked.
     pub notices: Diagnostics,
 }
 
@@ -61,15 +61,14 @@ impl LayeredFleet {
         for (mut finding, mut hosts) in all.into_values() {
             hosts.sort_unstable();
             hosts.dedup();
-            finding.notes.extend(affected(&hosts, self.hosts.len(), self.about.noun, |it| {
-                self.hosts[it as usize].name.as_deref()
-            }));
+            let name = |host: HostId| self.hosts[host as usize].name.as_deref();
+            finding.notes.extend(affected(&hosts, self.hosts.len(), self.about.noun, name));
             findings.push(finding);
         }
         findings
     }
 
-    /// The hosts have the same values and, with `check_resources`, the same catalog.
+    /// Checks a group of hosts that have the same values and, with `check_resources`, the same catalog.
     fn messages_of<'h>(
         &self,
         hosts: &'h [HostId],
@@ -80,12 +79,11 @@ impl LayeredFleet {
         match (self.result(hosts[0]), check_resources) {
             (Err(errors), _) => {
                 let layers = self.table.choices[hosts[0] as usize].iter().filter_map(Choice::layer);
-                let written = |layer: usize| {
-                    self.table.layers[layer]
-                        .values
-                        .map_values(|_, entry| content::mark(&entry.value))
-                };
-                let secrets = texts_in(secrets, layers.map(written));
+                let written = layers.map(|layer| &self.table.layers[layer].values);
+                let marked =
+                    written.map(|map| map.map_values(|_, entry| content::mark(&entry.value)));
+                // An error may quote a value, so the secrets of the hosts' layers are cut out of it.
+                let secrets = texts_in(secrets, marked);
                 for mut error in errors.clone() {
                     hide_in_message(&mut error, &secrets);
                     messages.findings.push((adopt(error), hosts));

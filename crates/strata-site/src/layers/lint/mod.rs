@@ -4,14 +4,11 @@ mod dead;
 pub mod fix;
 pub mod hosts;
 
-use std::sync::Arc;
-
-use strata_codec::yaml::Outline;
-use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_diagnostics::Diagnostic;
 
 use super::{Choice, Keys, Layer, LayerId, LayeredFleet};
-use crate::lint::allow::{self, Subject};
-use crate::lint::{Joined, Report, Rule, Settings};
+use crate::lint::allow::{self, LintedSite};
+use crate::lint::{Joined, Report, Rule, Settings, has_rule};
 use fix::LayerEntry;
 use fix::doubt::Doubts;
 pub use hosts::ResourceCheck;
@@ -21,16 +18,16 @@ pub struct LayerLint<'l> {
     fleet: &'l LayeredFleet,
     settings: &'l Settings,
     pub report: Report,
-    /// Reports a layer without hosts, unless a host whose search has failed may be one.
+    /// Makes the finding for a layer that no host reads. It gives `None` if a host that fails may be a reader.
     pub unread_layer: fn(&LayeredFleet, &Layer) -> Option<Diagnostic>,
-    /// Says why another reader of the files may need any redundant entry of a layer.
+    /// Gives the reason, if any, why `--fix` must leave a whole layer alone.
     pub keeps_layer: fn(&LayeredFleet, LayerId) -> Option<&'static str>,
-    /// Says the same about one entry.
+    /// Gives the reason, if any, why `--fix` must keep one redundant entry.
     pub keeps_entry: fn(&Doubts<'_>, &LayerEntry<'_>) -> Option<&'static str>,
 }
 
 impl<'l> LayerLint<'l> {
-    /// Starts with the errors of the hosts. `check_resources` follows them past their values.
+    /// Starts a run with the errors in the values of each host. With `check_resources`, it checks their resources too.
     pub fn of_hosts(
         fleet: &'l LayeredFleet,
         settings: &'l Settings,
@@ -69,21 +66,22 @@ impl<'l> LayerLint<'l> {
         let Self { fleet, settings, .. } = self;
         let mut report = std::mem::take(&mut self.report);
         let mut findings = std::mem::take(&mut report.findings);
-        findings.retain(|finding| !settings.ignore.iter().any(|rule| rule.code() == finding.code));
+        findings.retain(|finding| !has_rule(finding, &settings.ignore));
         if settings.fixes_layers {
             fix::offer(&self, &mut findings);
         }
 
-        let subject = Subject {
+        let files = fleet.table.layers.iter().filter_map(|layer| layer.source.clone());
+        let site = LintedSite {
             sources: &fleet.sources,
             files: &*fleet.files,
-            checked: fleet.checked_files(),
+            checked: files.chain(fleet.table.main_file.clone()).map(|file| (file, None)).collect(),
             is_judged: &|_, _| {
                 !fleet.hosts.is_empty() && fleet.table.results.iter().all(Result::is_ok)
             },
         };
         let joined = findings.into_iter().map(|finding| Joined { finding, covered: Vec::new() });
-        report.findings = allow::apply(subject, settings, joined.collect());
+        report.findings = allow::apply(site, settings, joined.collect());
         report.sort(&fleet.sources);
 
         report.files = fleet.by_file.len();
@@ -102,14 +100,7 @@ impl<'l> LayerLint<'l> {
     }
 }
 
-impl LayeredFleet {
-    fn checked_files(&self) -> Vec<(Arc<SourceFile>, Option<Outline>)> {
-        let layers = self.table.layers.iter().filter_map(|layer| layer.source.clone());
-        layers.chain(self.table.main_file.clone()).map(|file| (file, None)).collect()
-    }
-}
-
-/// Reports a file without hosts, unless a host that lacks a fact of its level may be one.
+/// Reports a file that no host reads. It is silent if some host lacks the fact that chooses among such files.
 fn unread_file(fleet: &LayeredFleet, layer: &Layer) -> Option<Diagnostic> {
     if fleet.table.choices.iter().any(|choices| matches!(choices[layer.level], Choice::Undefined)) {
         return None;

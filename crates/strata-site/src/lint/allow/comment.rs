@@ -8,8 +8,9 @@ use crate::lint::Rule;
 
 pub const PREFIX: &str = "strata";
 
-/// One name in a comment.
+/// One name in a comment. `# strata: allow(redundant, unused-key)` has two.
 pub(super) struct Allow {
+    /// The bytes of the whole comment.
     pub at: Range<usize>,
     /// The line that it applies to.
     pub line: usize,
@@ -18,7 +19,7 @@ pub(super) struct Allow {
     pub rule: Option<Rule>,
 }
 
-/// Returns the names from the last comment to the first.
+/// Parses the `comments` of a file, and returns their names from the last comment to the first.
 pub(super) fn read(file: &SourceFile, comments: &[Range<usize>]) -> Vec<Allow> {
     let text = file.text();
     let mut allows = Vec::new();
@@ -74,14 +75,15 @@ fn comment_start(line: &str) -> Option<usize> {
 }
 
 pub(super) fn line_of(file: &SourceFile, at: usize) -> usize {
-    file.line_column(at as u32).0
+    file.line_at(at as u32)
 }
 
-/// Returns nothing for prose, and `None` for each part that is malformed.
+/// Lists the names in one comment, with `None` for a malformed one. An ordinary comment has no names.
 fn names(comment: &str) -> Vec<Option<&str>> {
     let Some(rest) = comment.trim_start().strip_prefix(PREFIX) else { return Vec::new() };
-    let list =
-        [":", "allow", "("].iter().try_fold(rest, |rest, it| rest.trim_start().strip_prefix(it));
+    let list = [":", "allow", "("]
+        .iter()
+        .try_fold(rest, |rest, token| rest.trim_start().strip_prefix(token));
     if let Some((list, _reason)) = list.and_then(|list| list.split_once(')')) {
         let mut names = Vec::new();
         for name in list.trim_end_matches([',', ' ']).split(',').map(str::trim) {
@@ -99,6 +101,7 @@ fn names(comment: &str) -> Vec<Option<&str>> {
 }
 
 impl Allow {
+    /// Makes the `unused-allow` finding for a name that silences nothing.
     pub(super) fn unused(&self) -> Diagnostic {
         let Some(name) = &self.name else {
             return Rule::UnusedAllow

@@ -1,4 +1,4 @@
-//! `# strata: allow(…)` comments, `[lint.allow]` and `unused-allow`.
+//! Drops the findings that a `# strata: allow(…)` comment or `[lint.allow]` accepts, and reports `unused-allow`.
 //!
 //! Each finding claims the comments on its line, and on the lines of the keys around it:
 //!
@@ -32,21 +32,28 @@ use comment::{Allow, line_of};
 const WHOLE_FILE: usize = 0;
 
 /// The site whose findings are filtered.
-pub struct Subject<'a> {
+pub struct LintedSite<'a> {
     pub sources: &'a SourceMap,
     pub files: &'a dyn Files,
     /// The user's own files that all rules have seen. Only their comments can count as unused.
     ///
     /// A file has an outline here if its name does not say how to read it.
     pub checked: Vec<(Arc<SourceFile>, Option<Outline>)>,
-    /// Whether a rule would also be silent about a key on a machine that has all facts, modules and data.
+    /// Whether the run has all that a rule needs to judge a root key. If facts, modules or data are missing, a
+    /// comment that silences nothing here may be needed on another machine.
     pub is_judged: &'a dyn Fn(Rule, Option<Key>) -> bool,
 }
 
+/// A finding, with the others that have the same cause and so are not shown.
+pub struct Joined {
+    pub finding: Diagnostic,
+    pub covered: Vec<Diagnostic>,
+}
+
 struct Filter<'a> {
-    site: &'a Subject<'a>,
+    site: &'a LintedSite<'a>,
     settings: &'a Settings,
-    /// By name, because a file can be loaded twice. `None` if it has no such comments.
+    /// The comments of each file, or `None` if it has none. The key is the name, because a file can be loaded twice.
     files: BTreeMap<String, Option<Comments>>,
 }
 
@@ -61,15 +68,20 @@ struct Comments {
     used: HashMap<(usize, Rule), bool>,
 }
 
-pub fn apply(mut site: Subject<'_>, settings: &Settings, findings: Vec<Joined>) -> Vec<Diagnostic> {
+/// Returns the findings that nothing accepts, and one for each comment that accepts nothing.
+pub fn apply(
+    mut site: LintedSite<'_>,
+    settings: &Settings,
+    findings: Vec<Joined>,
+) -> Vec<Diagnostic> {
     let checked_files = std::mem::take(&mut site.checked);
     let mut filter = Filter { site: &site, settings, files: BTreeMap::new() };
-    for (file, layout) in checked_files {
+    for (file, outline) in checked_files {
         if !file.text().contains(comment::PREFIX) {
             continue;
         }
         let comments = filter.files.entry(file.name().to_owned());
-        comments.or_insert_with(|| Comments::read(file, layout));
+        comments.or_insert_with(|| Comments::read(file, outline));
     }
     let checked: Vec<_> = filter.files.keys().cloned().collect();
     let mut kept = Vec::new();
@@ -112,7 +124,7 @@ impl Filter<'_> {
         }
     }
 
-    /// Tries the path as it is named, and with its links resolved.
+    /// Whether a glob matches the path of a file, as it is named or with its links resolved.
     fn matches_file(&self, glob: &GlobMatcher, name: &str) -> bool {
         let matches = |name: &str, base: &str| {
             Path::new(name).strip_prefix(base).is_ok_and(|path| glob.is_match(path))
@@ -135,6 +147,7 @@ impl Filter<'_> {
             && next.and_then(|line| file.line_start(*line)).is_some_and(|start| start < at.end)
     }
 
+    /// Whether a comment accepts a finding. For a key that is written twice, the comment may be at either place.
     fn has_comment(&mut self, file: &Arc<SourceFile>, rule: Rule, finding: &Diagnostic) -> bool {
         let read = || Comments::read(with_text(self.site.files, file)?, None);
         let Some(comments) = self.files.entry(file.name().to_owned()).or_insert_with(read) else {
@@ -150,6 +163,7 @@ impl Filter<'_> {
         is_allowed
     }
 
+    /// Reports the comments of one file that have accepted no finding.
     fn unused(&self, comments: &Comments) -> Vec<Diagnostic> {
         let mut judged = HashMap::new();
         let mut findings = Vec::new();
@@ -181,29 +195,28 @@ impl Filter<'_> {
 }
 
 impl Comments {
+    /// Returns `None` for a file without such comments. A `given` outline replaces the one that its name suggests.
     fn read(file: Arc<SourceFile>, given: Option<Outline>) -> Option<Self> {
         file.text().find(comment::PREFIX)?;
-        let mut layout = Outline::default();
-        match file.name().rsplit('.').next() {
+        let outline = match file.name().rsplit('.').next() {
             Some("pp" | "epp" | "erb" | "rb" | "hcl" | "toml") => {
-                layout.comments = comment::in_code(file.text());
+                Outline { comments: comment::in_code(file.text()), ..Outline::default() }
             }
-            extension => {
-                layout = given.unwrap_or_else(|| outline(&file, extension == Some("json")));
-            }
-        }
-        let mut allows = comment::read(&file, &layout.comments);
+            extension => given.unwrap_or_else(|| outline(&file, extension == Some("json"))),
+        };
+        let mut allows = comment::read(&file, &outline.comments);
         let top =
-            layout.entries.first().map_or(usize::MAX, |first| line_of(&file, first.key.start));
+            outline.entries.first().map_or(usize::MAX, |first| line_of(&file, first.key.start));
         // Above the first key, `allow(unreachable-file)` is about the file.
         for allow in &mut allows {
             if allow.rule == Some(Rule::UnreachableFile) && allow.line <= top {
                 allow.line = WHOLE_FILE;
             }
         }
-        let used = allows.iter().filter_map(|it| Some(((it.line, it.rule?), false))).collect();
-        let lines = allows.iter().map(|it| it.line).collect();
-        Some(Self { file, outline: layout, allows, lines, used })
+        let used =
+            allows.iter().filter_map(|allow| Some(((allow.line, allow.rule?), false))).collect();
+        let lines = allows.iter().map(|allow| allow.line).collect();
+        Some(Self { file, outline, allows, lines, used })
     }
 
     /// Marks the comments that allow a finding as used, and returns whether there are any.
@@ -232,16 +245,10 @@ impl Comments {
     }
 }
 
-/// Loads a file that is known only by name. If that fails, its finding stays.
+/// Returns a file with its text. A finding about a whole file may have registered only its name.
 fn with_text(files: &dyn Files, file: &Arc<SourceFile>) -> Option<Arc<SourceFile>> {
     if !file.text().is_empty() {
         return Some(Arc::clone(file));
     }
     Some(SourceFile::new(file.name(), read_text(files, file.name()).ok()?))
-}
-
-pub struct Joined {
-    pub finding: Diagnostic,
-    /// The findings that it stands for besides itself.
-    pub covered: Vec<Diagnostic>,
 }

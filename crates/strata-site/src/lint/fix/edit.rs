@@ -17,7 +17,15 @@ const BYTE_ORDER_MARK: &str = "\u{feff}";
 const BLANKS: [char; 2] = [' ', '\t'];
 const BREAKS: [char; 2] = ['\r', '\n'];
 
-/// Like [`remove_at`], but a map that loses its only key becomes `{}`. YAML would read it as null otherwise.
+/// Returns the bytes of a file with a new text. A byte order mark stays.
+///
+/// Returns `None` unless the file's `bytes` are still the `old` text, in UTF-8.
+pub(super) fn with_new_text(bytes: &[u8], old: &str, new: &str) -> Option<Vec<u8>> {
+    let mark = bytes.strip_suffix(old.as_bytes())?;
+    (mark.is_empty() || mark == BYTE_ORDER_MARK.as_bytes()).then(|| [mark, new.as_bytes()].concat())
+}
+
+/// Removes the entry whose key starts `at` an offset. A map that loses its only key becomes `{}`, not null.
 pub(crate) fn remove_from_map(file: &SourceFile, outline: &Outline, at: usize) -> Option<Fix> {
     let entry = written(outline, at)?;
     let mut edits = removal(file, outline, entry)?;
@@ -42,6 +50,7 @@ pub(crate) fn remove_attribute(
     Some(Fix { title: REMOVES_KEY.to_owned(), edits: cut(file, comments, lines, attribute.start) })
 }
 
+/// Returns the edits that remove an entry of YAML or JSON, unless an alias refers to it.
 pub fn removal(file: &SourceFile, outline: &Outline, entry: &WrittenEntry) -> Option<Vec<Edit>> {
     if entry.is_shared {
         return None;
@@ -108,6 +117,7 @@ pub fn written(outline: &Outline, at: usize) -> Option<&WrittenEntry> {
     outline.around(at).next().filter(|entry| entry.key.start == at && entry.name.is_some())
 }
 
+/// Returns the range to remove for an entry of a map without braces.
 fn in_block(text: &str, entry: &WrittenEntry) -> Option<Range<usize>> {
     let start = entry.key.start;
     let end = line_end(text, entry.end);
@@ -123,7 +133,7 @@ fn in_block(text: &str, entry: &WrittenEntry) -> Option<Range<usize>> {
     Some(if next_stays { start..end } else { start..text.len() - next.len() })
 }
 
-/// Returns the entry's range, and its comma if that is elsewhere.
+/// For an entry of a map in braces, returns the offset of its comma if the range lacks that, and the range to remove.
 fn in_flow(
     text: &str,
     outline: &Outline,
@@ -178,5 +188,5 @@ fn after_blanks(text: &str, at: usize) -> usize {
 }
 
 fn after_break(text: &str, at: usize) -> usize {
-    at + ["\r\n", "\n", "\r"].into_iter().find(|it| text[at..].starts_with(it)).map_or(0, str::len)
+    text.len() - text[at..].trim_prefix('\r').trim_prefix('\n').len()
 }

@@ -1,10 +1,9 @@
-//! Applies the fixes of findings to files.
+//! What the fixes of all kinds share: [`edit`] makes the text edits of one fix, and [`steps`] applies many fixes.
 
 pub mod edit;
 pub mod steps;
 
-use strata_diagnostics::{Diagnostic, SourceFile};
-use strata_files::Files;
+use strata_diagnostics::Diagnostic;
 
 /// The new contents of a file.
 pub struct Change {
@@ -16,19 +15,7 @@ pub struct Change {
     pub fixed: usize,
 }
 
-impl Change {
-    /// Returns `None` unless the file still has the text that was linted, in UTF-8. A byte order mark stays.
-    pub fn new(files: &dyn Files, old: &SourceFile, new: &str, fixed: usize) -> Option<Self> {
-        let current = files.read(old.name(), u64::MAX).ok()??.into_vec();
-        let mark = current.strip_suffix(old.text().as_bytes())?;
-        if !matches!(mark, [] | [0xEF, 0xBB, 0xBF]) {
-            return None;
-        }
-        Some(Self { path: old.name().to_owned(), bytes: [mark, new.as_bytes()].concat(), fixed })
-    }
-}
-
-/// Takes the fix from a finding, and notes why.
+/// Removes the fix of a finding, if it has one, and adds a note with the reason.
 pub fn withhold(finding: &mut Diagnostic, reason: &str) {
     if finding.fix.take().is_some() {
         note_no_fix(finding, reason);

@@ -1,7 +1,7 @@
-//! Finds the reasons to keep a redundant value in a layer.
+//! Finds the reasons why `--fix` must keep a redundant value in a layer.
 //!
-//! Comparing the hosts' values cannot show these. Each is about a host that Strata does not know, or a reader that
-//! takes the file differently.
+//! The value is redundant for the hosts that Strata knows. A reason is a sign of another host, or of a program that
+//! reads the file differently. The user sees it as "there is no fix, because …".
 
 use std::cell::OnceCell;
 
@@ -18,7 +18,7 @@ use crate::model::{HostId, host_name};
 pub struct Doubts<'f> {
     pub fleet: &'f LayeredFleet,
     lint: &'f LayerLint<'f>,
-    /// For each layer. It is `None` if the layer has no text.
+    /// The layout of each layer, made on first use. It is `None` if the layer has no text.
     layouts: Vec<OnceCell<Option<Layout>>>,
     /// All layers, the lowest level first.
     by_level: Vec<LayerId>,
@@ -98,7 +98,7 @@ impl<'f> Doubts<'f> {
         (self.lint.keeps_entry)(self, entry).map(str::to_owned)
     }
 
-    /// Whether a file was decrypted, or has the metadata of `sops`. The reader drops that key only from such a file.
+    /// Whether a file was decrypted, or is a file of `sops`. Such a file has the key `sops` in its text, but not in its values.
     pub(super) fn is_encrypted(&self, file: &str) -> bool {
         let Some(&id) = self.fleet.by_file.get(file).and_then(|layers| layers.first()) else {
             return false;
@@ -111,11 +111,12 @@ impl<'f> Doubts<'f> {
                 && written.any(|entry| entry.parent.is_none() && entry.name == Some(sops))
     }
 
-    /// Whether all hosts read an equal value below the entry, and no layer that could come between has another one.
+    /// Whether an entry would be redundant even for an unknown host: a lower layer that all hosts read has an equal
+    /// value, and no lower layer has a different one.
     fn is_redundant_for_any_host(&self, entry: &LayerEntry<'_>) -> bool {
         let layers = &self.fleet.table.layers;
         let own_level = layers[entry.layer].level;
-        let mut has_floor = false;
+        let mut has_common_value = false;
         for &id in &self.by_level {
             // All sections of a document have level 0, because any entry of its order may name them.
             if layers[id].level >= own_level.max(1) {
@@ -127,13 +128,14 @@ impl<'f> Doubts<'f> {
                 if value != entry.value {
                     return false;
                 }
-                has_floor |= self.fleet.readers[id].len() == self.fleet.hosts.len();
+                has_common_value |= self.fleet.readers[id].len() == self.fleet.hosts.len();
             }
         }
-        has_floor
+        has_common_value
     }
 }
 
+/// Follows a path of keys into a layer's values.
 pub fn value_at<'l>(layer: &'l Layer, path: &[Key]) -> Option<&'l Value> {
     let (root, inner) = path.split_first()?;
     let mut value = layer.values.get(*root)?;

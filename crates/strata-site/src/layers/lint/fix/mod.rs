@@ -8,17 +8,16 @@ pub mod doubt;
 mod syntax;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_diagnostics::Diagnostic;
 use strata_value::{Key, Map, Value};
 
 use super::LayerLint;
 use crate::layers::{LayerId, LayeredFleet};
 use crate::lint::Rule;
 use crate::lint::fix::note_no_fix;
-use crate::lint::fix::steps::{Edits, TextEdit, apply, disjoint, keep_harmless, text_edits};
+use crate::lint::fix::steps::{self, Step, keep_harmless};
 use crate::lint::{Change, location, withhold};
 use crate::model::source::{offset, span};
 use doubt::Doubts;
@@ -30,14 +29,6 @@ pub struct LayerEntry<'f> {
     /// The keys that lead to it, starting with its root key.
     pub path: Vec<Key>,
     pub value: &'f Value,
-}
-
-/// The step that removes one entry.
-struct Removal<'a> {
-    file: Arc<SourceFile>,
-    /// The offset of the entry's key.
-    at: usize,
-    edits: Vec<TextEdit<'a>>,
 }
 
 /// Gives each redundant value its fix, or a note that says why it has none.
@@ -84,15 +75,15 @@ fn confirm_for_links(fleet: &LayeredFleet, findings: &mut [Diagnostic]) {
     for (name, identity) in &identities {
         names.entry(identity).or_default().push(name);
     }
-    let place = |finding: &Diagnostic| {
+    let place_of_fix = |finding: &Diagnostic| {
         finding.fix.as_ref()?;
         let (file, key) = fleet.sources.resolve(location(finding))?;
         let (name, _) = identities.get_key_value(file.name())?;
         Some((*name, key.start))
     };
-    let fixable: BTreeSet<_> = findings.iter().filter_map(place).collect();
+    let fixable: BTreeSet<_> = findings.iter().filter_map(place_of_fix).collect();
     for finding in findings {
-        let Some((name, at)) = place(finding) else { continue };
+        let Some((name, at)) = place_of_fix(finding) else { continue };
         let mut all_names = names[identities[name].as_str()].iter();
         if let Some(other) = all_names.find(|other| !fixable.contains(&(**other, at))) {
             withhold(finding, &format!("`{other}` is the same file, and may need it"));
@@ -131,21 +122,14 @@ impl LayeredFleet {
         read_with: &dyn Fn(&[&Change]) -> Option<Self>,
     ) -> Vec<Change> {
         let removals: Vec<_> =
-            findings.iter().filter_map(|finding| Removal::of(self, finding)).collect();
-        let mut by_file: BTreeMap<&str, Vec<&Removal<'_>>> = BTreeMap::new();
-        for removal in &removals {
-            by_file.entry(removal.file.name()).or_default().push(removal);
-        }
-        let mut changes = Vec::new();
+            findings.iter().filter_map(|finding| self.removal(finding)).collect();
+        let mut changes = steps::changes(&*self.files, &removals, |file, trial, text| {
+            let removed = trial.iter().map(|removal| removal.intent).collect();
+            Syntax::of(self, file).lacks_only(file, text, &removed)
+        });
+        // A link and its target are one file, which changes once in a round.
         let mut identities = BTreeSet::new();
-        for removals in by_file.into_values() {
-            // A link and its target are one file, which changes once in a round.
-            if let Some(change) = self.change_of_file(&disjoint(removals))
-                && identities.insert(self.files.identity(&change.path))
-            {
-                changes.push(change);
-            }
-        }
+        changes.retain(|change| identities.insert(self.files.identity(&change.path)));
         if changes.is_empty() {
             return changes;
         }
@@ -158,35 +142,17 @@ impl LayeredFleet {
         changes
     }
 
-    fn change_of_file(&self, removals: &[&Removal<'_>]) -> Option<Change> {
-        let file = &removals.first()?.file;
-        let syntax = Syntax::of(self, file);
-        let (new, taken) = keep_harmless(removals, |trial| {
-            let text = apply(file.text(), trial)?;
-            let removed = trial.iter().map(|removal| removal.at).collect();
-            syntax.lacks_only(file, &text, &removed).then_some(text)
-        })?;
-        Change::new(&*self.files, file, &new, taken.len())
+    /// Makes the step of a finding that has a fix. Its intent is the offset of the key to remove.
+    fn removal<'a>(&self, finding: &'a Diagnostic) -> Option<Step<'a, usize>> {
+        let fix = finding.fix.as_ref()?;
+        let (file, key) = self.sources.resolve(location(finding))?;
+        Step::new(file, fix, &self.sources, key.start)
     }
 
-    /// A host that fails has no values to keep, but it must not start or stop failing.
+    /// Whether each host has the same values in another fleet, or fails in both.
     fn has_same_values(&self, other: &Self) -> bool {
         let mut hosts = self.all_hosts().into_iter();
         self.hosts.len() == other.hosts.len()
             && hosts.all(|host| self.result(host).as_ref().ok() == other.result(host).as_ref().ok())
-    }
-}
-
-impl<'a> Removal<'a> {
-    fn of(fleet: &LayeredFleet, finding: &'a Diagnostic) -> Option<Self> {
-        let edits = text_edits(&finding.fix.as_ref()?.edits, &fleet.sources)?;
-        let (file, key) = fleet.sources.resolve(location(finding))?;
-        (!edits.is_empty()).then_some(Self { file, at: key.start, edits })
-    }
-}
-
-impl Edits for Removal<'_> {
-    fn edits(&self) -> &[TextEdit<'_>] {
-        &self.edits
     }
 }

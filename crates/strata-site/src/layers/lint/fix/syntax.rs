@@ -124,7 +124,7 @@ fn attributes(text: &str, removed: &BTreeSet<usize>) -> Option<Vec<String>> {
     Some(texts)
 }
 
-/// `old` comes from `file`.
+/// Whether `new` is `old` without the entries at the `removed` offsets of `file`, which `old` was read from.
 fn is_same_without(file: &SourceFile, old: &Value, new: &Value, removed: &BTreeSet<usize>) -> bool {
     let (Some(old_map), Some(new_map)) = (old.as_map(), new.as_map()) else { return old == new };
     let mut kept = 0;
