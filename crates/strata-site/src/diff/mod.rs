@@ -36,6 +36,7 @@ mod progress;
 pub mod purge;
 pub mod refreshes;
 mod remainder;
+mod site_kind;
 pub mod subject;
 pub mod tally;
 pub mod uncommented;
@@ -45,7 +46,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use group::count_hosts;
 pub use group::{Group, GroupCollector, groups_of_resources};
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, count};
 use strata_files::OldAndNew;
 
 use crate::model::{About, Assumption, HostId, SecretInputs};
@@ -229,17 +230,9 @@ impl Diff {
             }
         }
         if !self.unread.is_empty() {
-            let count = self.unread.len();
-            let files = if count == 1 { "file" } else { "files" };
-            let noun = self.noun();
-            let message =
-                format!("no {noun} reads {count} changed {files}: {}", listed(&self.unread));
-            let hint = if self.about.has_facts {
-                "check the file names against the hierarchy or the code, and that the facts cover all hosts"
-            } else {
-                "check the file names; if Strata has missed a file that uses them, list that in `strata.toml`"
-            };
-            notes.push(Diagnostic::info("diff-unread", message).hint(hint));
+            let files = count(self.unread.len(), "changed file");
+            let message = format!("no {} reads {files}: {}", self.noun(), listed(&self.unread));
+            notes.push(Diagnostic::info("diff-unread", message).hint(self.help_for_unread()));
         }
         if !self.unread_data.is_empty() {
             let message = "the data that was not read may change something";

@@ -177,7 +177,7 @@ fn new_backends(diff: &Diff) -> Option<String> {
     let groups = diff.resources.iter().chain(&diff.groups);
     let moves_state = |group: &&Group| group.changes.iter().any(|change| change.edit.moves_state());
     let stacks = count_hosts(diff.hosts, groups.filter(moves_state));
-    (diff.about.has_plans && stacks > 0)
+    (diff.has_stacks && stacks > 0)
         .then(|| format!("the backend of {} changes", count(stacks, "stack")))
 }
 

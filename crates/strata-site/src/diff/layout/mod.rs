@@ -51,7 +51,7 @@ use strata_files::OldAndNew;
 use super::outline::Note;
 use super::{Change, Diff, Edit};
 use crate::AnyFleet;
-use crate::model::{About, HostId, Location};
+use crate::model::{HostId, Location};
 pub use shorten::shortened_pair;
 
 /// The settings of a [`Layout`]: what the diff compares, and how much of it to show.
@@ -65,6 +65,8 @@ pub struct LayoutOptions<'o> {
     pub are_peers: bool,
     /// The fleet and the IDs of two compared hosts, for looking up their facts.
     pub facts: Option<(&'o dyn AnyFleet, OldAndNew<HostId>)>,
+    /// Whether to list the facts in which those hosts differ. Only some kinds of site have facts.
+    pub shows_facts: bool,
     /// Whether the headline has the names of sites and hosts in backticks, as it has those of files.
     pub quotes_names: bool,
     /// How much to say about a change.
@@ -179,6 +181,7 @@ impl LayoutOptions<'_> {
             pair: None,
             are_peers: false,
             facts: None,
+            shows_facts: false,
             quotes_names: false,
             extent: Extent::Brief,
             columns: 100,
@@ -187,12 +190,7 @@ impl LayoutOptions<'_> {
         }
     }
 
-    /// Like [`Self::new`], for a diff of a kind of site.
-    pub fn of_kind(about: &About) -> Self {
-        Self::new(if about.has_plans { Compared::Stacks } else { Compared::Sites })
-    }
-
-    /// Whether the diff is one of Terraform stacks. See [`About::has_plans`].
+    /// Whether the diff is one of Terraform stacks.
     pub fn has_plans(&self) -> bool {
         self.compared == Compared::Stacks
     }

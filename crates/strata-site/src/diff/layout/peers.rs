@@ -47,7 +47,7 @@ fn has_resource_below(node: &Node) -> bool {
 /// Returns a node for each variable of the hierarchy in which the two hosts differ.
 fn differing_facts(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
     let Some((fleet, hosts)) = options.facts else { return Vec::new() };
-    if !fleet.about().has_facts {
+    if !options.shows_facts {
         return Vec::new();
     }
     let first_host_name = host_label(fleet.names()[hosts.old as usize]);

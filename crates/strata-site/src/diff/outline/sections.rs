@@ -153,7 +153,7 @@ impl<'d> SectionBuilder<'d> {
                 is_input_of_catalog || change.effect != Effect::Direct
             }
             // For a doubt in a stack, the question is whether the stack needs a plan.
-            Outlook::MayChange => self.diff.about.has_plans,
+            Outlook::MayChange => self.diff.has_stacks,
             Outlook::Breaks | Outlook::MayBreak | Outlook::NoEffect => false,
         }
     }
@@ -236,7 +236,7 @@ impl<'d> SectionBuilder<'d> {
     fn add_shared_doubts(&mut self) {
         for DoubtOfHosts { hosts, doubt } in std::mem::take(&mut self.doubts).into_list() {
             // Stacks that change anyway need a plan, however the doubt turns out.
-            let all_need_plans = self.diff.about.has_plans
+            let all_need_plans = self.diff.has_stacks
                 && hosts.iter().all(|&host| self.host_outlooks[host as usize] == Outlook::Changes);
             let outlook = if all_need_plans { Outlook::Changes } else { Outlook::MayChange };
             let hosts = Cow::Owned(Vec::from_iter(hosts));
