@@ -119,7 +119,7 @@ pub fn of_excerpt(resource: &str, excerpt: Excerpt) -> Edit {
     edit
 }
 
-/// Returns the value that an edit shows instead of a secret.
+/// Returns the marked null that an edit shows instead of a secret.
 pub fn hidden_secret() -> Value {
     redacted(&hidden_if(true, &Value::NULL))
 }

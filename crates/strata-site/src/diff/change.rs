@@ -145,7 +145,7 @@ impl Change {
 
     /// Returns a change without values that may happen at `path`, which starts with the root key.
     pub fn doubtful(key: &str, path: &str, reason: &str, location: Option<Location>) -> Self {
-        let whole = Edit::whole(key, Kind::Changed, State::Missing, State::Missing);
+        let whole = edit_without_values(key, Kind::Changed);
         let edit = Edit { path: path.to_owned(), doubt: Some(reason.to_owned()), ..whole };
         Self { new_locations: BTreeSet::from_iter(location), ..Self::new(edit) }
     }
@@ -156,23 +156,14 @@ impl Change {
         tally.add(&[0], edits, Some(sources));
         tally.into_sorted().into_iter().map(|tallied| tallied.change).collect()
     }
-}
 
-impl Change {
     /// Compares the arguments of a block, like [`Self::between`]. A nested block shows what changes inside it.
-    pub fn between_blocks(
-        key: &str,
-        OldAndNew { old, new }: OldAndNew<&State>,
-        sources: &SourceMap,
-    ) -> Vec<Self> {
-        if old == new {
+    pub fn between_blocks(key: &str, states: OldAndNew<&State>, sources: &SourceMap) -> Vec<Self> {
+        if states.old == states.new {
             return Vec::new();
         }
-        let edits = compare_blocks(
-            key,
-            OldAndNew { old: &old.map(content::mark), new: &new.map(content::mark) },
-        );
-        Self::located(edits, OldAndNew::same(sources))
+        let marked = states.map(|state| state.map(content::mark));
+        Self::located(compare_blocks(key, marked.as_ref()), OldAndNew::same(sources))
     }
 
     /// Compares only some paths into a value. Returns `None` if all of it is wanted.
@@ -193,7 +184,7 @@ impl Change {
 
     /// Returns the move of a resource to the address `to`.
     pub fn of_move(from: &str, to: &str, location: Option<Location>) -> Self {
-        let whole = Edit::whole(to, Kind::Changed, State::Missing, State::Missing);
+        let whole = edit_without_values(to, Kind::Changed);
         let edit = Edit { fate: Some(ResourceFate::MovedFrom(from.to_owned())), ..whole };
         Self { new_locations: location.into_iter().collect(), ..Self::new(edit) }
     }

@@ -198,13 +198,8 @@ impl EditFinder<'_> {
 
         if matching.is_reordered() {
             // Without values, hosts with different lists share the edit. Origins say where to look.
-            let origins = lists.map(|list| Value::NULL.at(list[0].origin()));
-            self.edits.push(self.edit(
-                path,
-                Kind::Reordered,
-                Some(&origins.old),
-                Some(&origins.new),
-            ));
+            let OldAndNew { old, new } = lists.map(|list| Value::NULL.at(list[0].origin()));
+            self.edits.push(self.edit(path, Kind::Reordered, Some(&old), Some(&new)));
         }
     }
 
@@ -225,15 +220,9 @@ impl EditFinder<'_> {
 
     /// Returns an edit at `path`, with the secrets in its values redacted.
     fn edit(&self, path: &str, kind: Kind, old: Option<&Value>, new: Option<&Value>) -> Edit {
-        let whole = Edit::whole(self.key, kind, redacted_state(old), redacted_state(new));
-        Edit { path: path.to_owned(), ..whole }
-    }
-}
-
-fn redacted_state(value: Option<&Value>) -> State {
-    match value {
-        Some(value) => State::Value(redacted(value)),
-        None => State::Missing,
+        let old = old.map(redacted).map_or(State::Missing, State::Value);
+        let new = new.map(redacted).map_or(State::Missing, State::Value);
+        Edit { path: path.to_owned(), ..Edit::whole(self.key, kind, old, new) }
     }
 }
 

@@ -7,11 +7,11 @@
 use strata_files::OldAndNew;
 use strata_value::Value;
 
+use super::attributes::hidden_secret;
 use super::declared::Declared;
 use super::printed_path::{MemberName, TypedKey};
 use super::{Excerpt, ResourceFate};
 use crate::model::State;
-use crate::model::marks::{hidden_if, redacted};
 
 /// One difference between two values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -165,30 +165,23 @@ impl Edit {
         self.excerpt = Excerpt::default();
         self.declared.attributes = None;
         self.member_names.clear();
-        let secret = empty_secret();
-        self.old = self.old.map(|_| secret.clone());
-        self.new = self.new.map(|_| secret.clone());
+        self.old = self.old.map(|_| hidden_secret());
+        self.new = self.new.map(|_| hidden_secret());
     }
 
     /// Returns the edit as it would be if its whole key were a secret.
     pub(crate) fn as_secret(&self) -> Self {
         let is_inside_value =
             self.path != self.key || matches!(self.kind, Kind::MemberAdded | Kind::MemberRemoved);
-        let secret = empty_secret();
         let hidden = if is_inside_value {
             // The key has a value on both sides, even if the part at the path is new or gone.
-            let state = State::Value(secret);
+            let state = State::Value(hidden_secret());
             Self::whole(&self.key, Kind::Changed, state.clone(), state)
         } else {
-            let old = self.old.map(|_| secret.clone());
-            let new = self.new.map(|_| secret.clone());
+            let old = self.old.map(|_| hidden_secret());
+            let new = self.new.map(|_| hidden_secret());
             Self::whole(&self.key, self.kind, old, new)
         };
         Self { doubt: self.doubt.clone(), ..hidden }
     }
-}
-
-/// Returns the marked null that stands for any secret in a diff.
-fn empty_secret() -> Value {
-    redacted(&hidden_if(true, &Value::NULL))
 }

@@ -1,6 +1,6 @@
 //! The *fate* of a resource that comes or goes: whether its object is destroyed, moved, forgotten or imported.
 
-use super::Diff;
+use super::{Change, Diff};
 
 /// What a run does to an object whose address is new or gone. All but a purge and a prune are actions of Terraform.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -26,10 +26,15 @@ pub enum ResourceFate {
 impl Diff {
     /// Counts the resources that Terraform destroys in all stacks, because they leave the configuration.
     pub fn destroyed(&self) -> usize {
+        self.count_destroyed(|_| true)
+    }
+
+    /// Like [`Self::destroyed`], for the addresses that `is_wanted` selects.
+    pub(super) fn count_destroyed(&self, is_wanted: impl Fn(&str) -> bool) -> usize {
         let mut count = 0;
-        for group in self.resources.iter().chain(&self.groups) {
-            for change in &group.changes {
-                if change.edit.fate == Some(ResourceFate::Destroyed) {
+        for group in self.effective_groups() {
+            for Change { edit, .. } in &group.changes {
+                if edit.fate == Some(ResourceFate::Destroyed) && is_wanted(&edit.key) {
                     // Each stack of the group has its own object.
                     count += group.hosts.len();
                 }

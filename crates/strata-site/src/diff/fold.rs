@@ -94,7 +94,12 @@ pub fn fold<'n>(
     let edits = tally.into_sorted();
     let templates: Vec<_> =
         edits.iter().map(|tallied| template_with_tokens(tallied, &variables)).collect();
-    let is_common = are_common(&templates, at_least);
+    let mut counts: HashMap<&Edit, usize> = HashMap::new();
+    for template in templates.iter().flatten() {
+        *counts.entry(template).or_default() += 1;
+    }
+    let is_common = test_each(&templates, |template| counts[template] >= at_least);
+    drop(counts);
     join_by_templates(edits, templates, &is_common)
 }
 
@@ -136,15 +141,6 @@ fn template_with_tokens<'n>(
     // Replace `web1.example.com` before `web1`.
     shared.sort_by_key(|(_, value)| Reverse(value.len()));
     Some(with_tokens(edit, &shared))
-}
-
-/// Says for each template whether it occurs `at_least` times.
-fn are_common(templates: &[Option<Edit>], at_least: usize) -> Vec<bool> {
-    let mut counts: HashMap<&Edit, usize> = HashMap::new();
-    for template in templates.iter().flatten() {
-        *counts.entry(template).or_default() += 1;
-    }
-    test_each(templates, |template| counts[template] >= at_least)
 }
 
 /// Says for each template whether it passes a test. An edit without a template does not pass.

@@ -236,5 +236,10 @@ pub fn listed(items: &BTreeSet<String>) -> String {
     let more = items.len().saturating_sub(MAX_NAMED);
     let quoted = |item: &String| format!("`{}`", strata_diagnostics::one_line(item));
     let named = items.iter().take(MAX_NAMED).map(quoted).collect::<Vec<_>>().join(", ");
-    if more == 0 { named } else { format!("{named} and {more} more") }
+    named + &and_more(more)
+}
+
+/// Writes the end of a shortened list, as in " and 3 more". It is empty if nothing is left out.
+pub(super) fn and_more(left_out: usize) -> String {
+    if left_out == 0 { String::new() } else { format!(" and {left_out} more") }
 }

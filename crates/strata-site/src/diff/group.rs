@@ -1,6 +1,5 @@
 //! [`Group`]: the changes that reach exactly the same hosts, and how changes are sorted into groups.
 
-use std::cmp::Ordering;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hashbrown::HashMap;
@@ -22,6 +21,15 @@ impl Group {
     /// Whether its changes happen whatever the opaque values are, and without any assumption.
     pub fn is_certain(&self) -> bool {
         self.changes.iter().all(|change| change.edit.doubt.is_none() && change.assumes.is_empty())
+    }
+
+    pub(crate) fn has_host(&self, host: HostId) -> bool {
+        self.hosts.binary_search(&host).is_ok()
+    }
+
+    /// Whether its hosts are new or retired.
+    pub(crate) fn changes_presence(&self) -> bool {
+        self.changes.iter().any(|change| change.edit.is_of_presence())
     }
 
     /// Whether its hosts start or stop failing.
@@ -59,7 +67,10 @@ impl GroupCollector {
         let by_hosts = self.0.into_inner().unwrap_or_else(PoisonError::into_inner);
         let mut groups: Vec<_> =
             by_hosts.into_iter().map(|(hosts, changes)| Group { hosts, changes }).collect();
-        groups.sort_unstable_by(most_hosts_first);
+        // The hosts break a tie, so that the order of the hash map does not show.
+        groups.sort_unstable_by(|a, b| {
+            b.hosts.len().cmp(&a.hosts.len()).then_with(|| a.hosts.cmp(&b.hosts))
+        });
         for group in &mut groups {
             group.changes.sort_by(|a, b| a.edit.key.cmp(&b.edit.key));
         }
@@ -74,11 +85,6 @@ impl GroupCollector {
     fn lock(&self) -> MutexGuard<'_, ChangesByHosts> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
-}
-
-/// Orders groups by size. The hosts break a tie, so that the order of a hash map does not show.
-fn most_hosts_first(a: &Group, b: &Group) -> Ordering {
-    (b.hosts.len(), &a.hosts).cmp(&(a.hosts.len(), &b.hosts))
 }
 
 /// Groups the changes of resources. Certain changes and doubtful ones get separate groups.

@@ -5,6 +5,7 @@ use std::sync::{Mutex, PoisonError};
 use strata_files::OldAndNew;
 use strata_value::{Map, Value};
 
+use super::change::edit_without_values;
 use super::compare::{compare, keys_of_both};
 use super::tally::Tally;
 use super::{Diff, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
@@ -49,8 +50,8 @@ fn edits_of_host(maps: OldAndNew<Option<Map>>) -> Vec<Edit> {
     let OldAndNew { old, new } = match (maps.old, maps.new) {
         (Some(old), Some(new)) if old == new => return Vec::new(),
         (Some(old), Some(new)) => with_copies_marked(OldAndNew { old, new }),
-        (None, Some(_)) => return vec![edit_of_whole_host(Kind::Added)],
-        (Some(_), None) => return vec![edit_of_whole_host(Kind::Removed)],
+        (None, Some(_)) => return vec![edit_without_values(WHOLE_HOST, Kind::Added)],
+        (Some(_), None) => return vec![edit_without_values(WHOLE_HOST, Kind::Removed)],
         (None, None) => return Vec::new(),
     };
     let mut edits = Vec::new();
@@ -64,14 +65,7 @@ fn edits_of_host(maps: OldAndNew<Option<Map>>) -> Vec<Edit> {
     edits
 }
 
-fn edit_of_whole_host(kind: Kind) -> Edit {
-    Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)
-}
-
 /// Returns the state of an entry, with any content that looks like a secret marked.
 fn marked_state(value: Option<&Value>) -> State {
-    match value {
-        Some(value) => State::Value(content::mark(value)),
-        None => State::Missing,
-    }
+    value.map(content::mark).map_or(State::Missing, State::Value)
 }

@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 
 use hashbrown::HashMap;
 use strata_files::OldAndNew;
-use strata_value::{Entry, Value, written_path};
+use strata_value::{Value, written_path};
 
 /// The most pairs of unmatched members to compare. With more, only members at the same position are compared.
 const MAX_PAIRS: usize = 1024;
@@ -135,16 +135,12 @@ fn name_of(member: &Value) -> Option<&Value> {
     Some(&written_path::name_of(member)?.value)
 }
 
-fn has_entry(member: &Value, entry: &Entry) -> bool {
-    let Some(map) = member.as_map() else { return false };
-    map.get(entry.key) == Some(&entry.value)
-}
-
 /// Returns the percentage of their entries or leaves on which two maps agree, if that is at least half.
 fn likeness(old: &Value, new: &Value) -> Option<usize> {
     let old_map = old.as_map()?;
     let new_map = new.as_map()?;
-    let equal_entries = old_map.iter().filter(|entry| has_entry(new, entry)).count();
+    let equal_entries =
+        old_map.iter().filter(|entry| new_map.get(entry.key) == Some(&entry.value)).count();
     let equal_leaves = old.leaves().filter(|(path, leaf)| path.get(new) == Some(leaf)).count();
     let most_entries = old_map.len().max(new_map.len());
     let most_leaves = old.leaves().count().max(new.leaves().count());

@@ -55,7 +55,7 @@ pub use edit::{Edit, Kind, Role, WHOLE_HOST};
 pub use excerpt::{Excerpt, Hunk};
 pub use fate::ResourceFate;
 pub use gaps::{Gap, Gaps, listed};
-pub use ledger::{Differences, Evidence, Ledger, is_document};
+pub use ledger::{Certainty, Differences, Evidence, Ledger, is_document};
 pub use not_read::FileClass;
 pub use paths::DiffPaths;
 pub use progress::Progress;
@@ -125,9 +125,8 @@ pub struct Diff {
     pub not_compiled: Vec<HostId>,
     /// The modules of Puppet that the repository lists, and that are not installed.
     pub missing_modules: BTreeSet<String>,
-    /// For each host, whether it has a certain change. `None` if it has no changes, or only
-    /// [inert](Effect::Inert) ones.
-    pub certainty: Vec<Option<bool>>,
+    /// For each host, how sure it is to change. `None` if it has no changes, or only [inert](Effect::Inert) ones.
+    pub certainty: Vec<Option<Certainty>>,
 }
 
 /// The answer of a [`Diff`] to the question whether anything changes. For several diffs, the greatest one counts.
@@ -169,26 +168,33 @@ impl Diff {
     pub fn rank(&self) -> u8 {
         match self.verdict() {
             _ if self.has_new_errors() => 0,
-            _ if self.has_possible_failure() => 1,
+            _ if self.effective_changes().any(Change::is_possible_failure) => 1,
             Verdict::Differs => 2,
             Verdict::Incomplete => 3,
             Verdict::Clear => 4,
         }
     }
 
-    /// Whether a host, a lookup, the typical host of a sample or a changed file has an error that it did not have.
-    pub fn has_new_errors(&self) -> bool {
-        let mut changes =
-            self.groups.iter().chain(&self.resources).flat_map(|group| &group.changes);
-        changes.any(|change| change.may_break() || change.fails())
-            || self.remainders.iter().any(Remainder::is_error)
+    /// Lists the groups of resources, and then those of keys. It leaves out [`Self::no_effect`].
+    pub(crate) fn effective_groups(&self) -> impl Iterator<Item = &Group> {
+        self.resources.iter().chain(&self.groups)
     }
 
-    /// Whether a host may start failing, also in a way that passes the gate.
-    pub fn has_possible_failure(&self) -> bool {
-        let mut changes =
-            self.groups.iter().chain(&self.resources).flat_map(|group| &group.changes);
-        changes.any(Change::is_possible_failure)
+    /// Lists the changes of [those groups](Self::effective_groups).
+    pub(crate) fn effective_changes(&self) -> impl Iterator<Item = &Change> {
+        self.effective_groups().flat_map(|group| &group.changes)
+    }
+
+    /// Counts the hosts that have a wanted one among [those changes](Self::effective_changes).
+    pub(crate) fn count_hosts_with(&self, is_wanted: impl Fn(&Change) -> bool) -> usize {
+        let groups = self.effective_groups().filter(|group| group.changes.iter().any(&is_wanted));
+        count_hosts(self.hosts, groups)
+    }
+
+    /// Whether a host, a lookup, the typical host of a sample or a changed file has an error that it did not have.
+    pub fn has_new_errors(&self) -> bool {
+        self.effective_changes().any(|change| change.may_break() || change.fails())
+            || self.remainders.iter().any(Remainder::is_error)
     }
 
     /// Whether no key and no resource differs.
@@ -196,8 +202,7 @@ impl Diff {
         self.groups.is_empty()
             && self.resources.is_empty()
             && self.no_effect.is_empty()
-            && !self.remainders.iter().any(Remainder::is_trial)
-            && !self.remainders.iter().any(Remainder::is_error)
+            && !self.remainders.iter().any(Remainder::shows_difference)
             && self.possible.is_empty()
     }
 
@@ -211,8 +216,7 @@ impl Diff {
         let mut changes = self.groups.iter().flat_map(|group| &group.changes);
         self.is_complete()
             && self.possible.is_empty()
-            && !self.remainders.iter().any(Remainder::is_trial)
-            && !self.remainders.iter().any(Remainder::is_error)
+            && !self.remainders.iter().any(Remainder::shows_difference)
             && changes.all(|change| change.edit.kind != Kind::StillFails)
     }
 
@@ -279,19 +283,16 @@ impl Diff {
     /// Counts the hosts that each root key changes for, by the kind of change. Edits inside a value
     /// count as [`Kind::Changed`].
     pub fn by_key(&self) -> Vec<(&str, Kind, usize)> {
-        self.counted(&self.groups)
+        self.counted_by(&self.groups, key_and_kind)
     }
 
     /// Like [`Self::by_key`], for the resources that change or may.
     pub fn by_resource(&self) -> Vec<(&str, Kind, usize)> {
-        self.counted(&self.resources)
+        self.counted_by(&self.resources, key_and_kind)
     }
 
-    /// Counts the hosts in `groups` for each key and kind of change, most hosts first.
-    pub(crate) fn counted<'d>(&self, groups: &'d [Group]) -> Vec<(&'d str, Kind, usize)> {
-        self.counted_by(groups, |edit| Some((edit.key.as_str(), kind_in_summary(edit)?)))
-    }
-
+    /// Counts the hosts in `groups` for each name and kind of change, most hosts first.
+    ///
     /// `row_of` returns the name and the kind under which an edit counts, if it does.
     pub(crate) fn counted_by<'d, Name: Ord>(
         &self,
@@ -313,6 +314,10 @@ impl Diff {
         rows.sort_by_key(|(.., hosts)| Reverse(*hosts));
         rows
     }
+}
+
+fn key_and_kind(edit: &Edit) -> Option<(&str, Kind)> {
+    Some((&edit.key, kind_in_summary(edit)?))
 }
 
 /// Returns the kind under which a summary by key counts an edit, or `None` if it leaves the edit out.

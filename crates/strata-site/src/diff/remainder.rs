@@ -46,6 +46,11 @@ impl Remainder {
         matches!(self.kind, RemainderKind::Error)
     }
 
+    /// Whether it has a computed difference. The other kinds only quote lines whose effect is unknown.
+    pub(super) const fn shows_difference(&self) -> bool {
+        self.is_trial() || self.is_error()
+    }
+
     pub const fn is_trial(&self) -> bool {
         matches!(self.kind, RemainderKind::Trial(_))
     }

@@ -24,6 +24,10 @@ const DESCRIPTIVE: [&str; 12] = [
 /// The starts of the keys of files and accounts, in a Puppet catalog and in a bundle.
 const FILES_AND_ACCOUNTS: [&str; 6] = ["File[", "User[", "Group[", "file.", "user.", "group."];
 
+/// The arguments of a Terraform backend that say where the state is kept.
+const STATE_PLACES: [&str; 7] =
+    ["address", "bucket", "container_name", "key", "path", "prefix", "storage_account_name"];
+
 impl Edit {
     /// If the key is the `lifecycle` or the like of a Terraform block, returns the address of that block.
     pub fn block_of_setting(&self) -> Option<&str> {
@@ -57,21 +61,12 @@ impl Edit {
 
     /// Whether a stack gets a backend, loses it, or gets one of another type or at another place.
     pub(crate) fn moves_state(&self) -> bool {
-        const PLACES: [&str; 7] = [
-            "address",
-            "bucket",
-            "container_name",
-            "key",
-            "path",
-            "prefix",
-            "storage_account_name",
-        ];
-        let is_backend =
-            matches!((self.key.as_str(), self.attribute()), ("terraform", Some("backend")));
+        let is_backend = self.key == "terraform" && self.attribute() == Some("backend");
         let steps = self.steps();
-        let is_place =
-            steps.last().is_some_and(|step| PLACES.contains(&step.trim_start_matches('.')));
-        is_backend && self.doubt.is_none() && (steps.len() <= 2 || is_place)
+        // The steps are `backend`, its type, and an argument: `terraform.backend.s3.bucket`.
+        let changes_type = steps.len() <= 2;
+        let changes_place = steps.last().is_some_and(|step| STATE_PLACES.contains(step));
+        is_backend && self.doubt.is_none() && (changes_type || changes_place)
     }
 
     /// Whether a resource gets an `ensure` that takes it off the host.
@@ -96,7 +91,7 @@ impl Edit {
 
     /// If the resource is a class, returns its name.
     pub fn class(&self) -> Option<&str> {
-        self.key.strip_prefix("Class[")?.strip_suffix(']')
+        self.key.strip_circumfix("Class[", ']')
     }
 
     /// Whether the attribute is one that every resource has, such as `require` or `tag`.

@@ -12,7 +12,7 @@ use super::hiding::{HIDDEN_LINE, hide_all};
 use super::{Excerpt, Hunk};
 
 /// The usual number of unchanged lines on each side of a change.
-const CONTEXT_LINES: usize = 2;
+pub(super) const CONTEXT_LINES: usize = 2;
 
 /// One line of a text, with its line break.
 pub struct TextLine<'t> {
@@ -99,7 +99,7 @@ impl<'c> LineDiff<'c> {
                 None => new_lines.len(),
             };
             let context_start = changed.start.saturating_sub(context_lines).max(previous_end);
-            let context_end = next_change.min(changed.end + context_lines);
+            let context_end = next_change.min(changed.end.saturating_add(context_lines));
             let lost = &self.lines.old[run.old_range()];
             let gained = &new_lines[changed.clone()];
             let mut hunk = Hunk {

@@ -15,7 +15,6 @@
 
 pub mod compare;
 mod hiding;
-mod rows;
 
 use std::hash::{Hash, Hasher};
 
@@ -57,30 +56,25 @@ pub struct Hunk {
 impl Edit {
     /// If the values are texts, returns their changed lines with one line of context.
     pub fn lines(&self) -> Option<Excerpt> {
+        self.lines_with_context(compare::CONTEXT_LINES).map(Excerpt::narrowed)
+    }
+
+    /// Like [`Self::lines`], with all the context that the edit has.
+    pub(crate) fn all_lines(&self) -> Option<Excerpt> {
+        self.lines_with_context(usize::MAX)
+    }
+
+    /// Returns the edit's own excerpt, or else compares its values and keeps `context_lines` around each change.
+    fn lines_with_context(&self, context_lines: usize) -> Option<Excerpt> {
         if !self.excerpt.hunks.is_empty() {
-            return Some(self.excerpt.clone().narrowed());
+            return Some(self.excerpt.clone());
         }
         let texts = self.texts()?;
         if self.is_excerpt {
             // The values are only the changed lines, so there is no context.
             let OldAndNew { old: lost, new: gained } = texts.map(split_lines);
-            let hunk = Hunk { lost, gained, ..Hunk::default() };
-            return Some(Excerpt { hunks: vec![hunk] });
+            return Some(Excerpt { hunks: vec![Hunk { lost, gained, ..Hunk::default() }] });
         }
-        Some(Excerpt::of_strings(texts).narrowed())
-    }
-
-    /// Like [`Self::lines`], with all the context that it has.
-    pub(crate) fn all_lines(&self) -> Option<Excerpt> {
-        if !self.excerpt.hunks.is_empty() {
-            return Some(self.excerpt.clone());
-        }
-        if self.is_excerpt {
-            return self.lines();
-        }
-        let texts = self.texts()?;
-        // A text has no more lines than bytes.
-        let context_lines = texts.new.len();
         Some(compare::plain_texts(texts, context_lines))
     }
 
@@ -128,10 +122,8 @@ impl Excerpt {
         const MAX_BETWEEN: usize = 3;
         let mut lines_after_previous = None;
         for hunk in &mut self.hunks {
-            hunk.is_adjacent &= match lines_after_previous {
-                Some(count) => count + hunk.before.len() <= MAX_BETWEEN,
-                None => false,
-            };
+            hunk.is_adjacent &= lines_after_previous
+                .is_some_and(|count: usize| count + hunk.before.len() <= MAX_BETWEEN);
             lines_after_previous = Some(hunk.after.len());
         }
         let mut is_next_adjacent = false;
@@ -140,7 +132,7 @@ impl Excerpt {
                 hunk.after.truncate(1);
             }
             if !hunk.is_adjacent {
-                keep_last(&mut hunk.before, 1);
+                hunk.before.drain(..hunk.before.len().saturating_sub(1));
             }
             is_next_adjacent = hunk.is_adjacent;
         }
@@ -225,11 +217,6 @@ impl Hash for Excerpt {
 /// Splits a text into lines that keep their line breaks.
 fn split_lines(text: &str) -> Vec<String> {
     text.split_inclusive('\n').map(str::to_owned).collect()
-}
-
-/// Drops all lines except the last `count`.
-fn keep_last(lines: &mut Vec<String>, count: usize) {
-    lines.drain(..lines.len().saturating_sub(count));
 }
 
 /// Counts the lines that are equal at the start of two sequences.

@@ -18,11 +18,8 @@ use super::node::{ALWAYS_CUT, Detail, Node, NodeKind, Tree};
 use super::order::{put_keys_first, sort_and_rank};
 use super::sign::Sign;
 use super::{Block, Compared, Extent, LayoutOptions, names, peers, statements};
-use crate::diff::Diff;
-use crate::diff::DoubtSource;
-use crate::diff::change::{Change, Effect};
-use crate::diff::edit::{Edit, Kind, WHOLE_HOST};
 use crate::diff::outline::{Item, Section, Weight};
+use crate::diff::{Change, Diff, DoubtSource, Edit, Effect, Kind, WHOLE_HOST};
 use crate::model::records::SENSITIVE;
 use crate::model::{HostId, Location};
 
@@ -194,10 +191,7 @@ impl TreeBuilder<'_> {
             (None, Some(remark)) => format!("{hosts} {remark}"),
             (None, None) => hosts,
         };
-        let subject = match section.remainder {
-            Some(remainder) => one_line(&remainder.subject),
-            None => String::new(),
-        };
+        let subject = section.remainder.map_or_default(|remainder| one_line(&remainder.subject));
         Block { title, subject, hosts: section.hosts.to_vec(), lines: Vec::new() }
     }
 

@@ -116,10 +116,7 @@ fn last_round_that_fits(trees: &[Tree], max_lines: usize) -> usize {
     let limit = target.max(max_lines);
 
     // A round after the last one with a node adds nothing, but measuring it would visit all nodes.
-    let mut highest_round = 0;
-    for tree in trees {
-        highest_round = highest_round.max(highest_round_in(&tree.nodes));
-    }
+    let highest_round = trees.iter().map(|tree| highest_round_in(&tree.nodes)).max().unwrap_or(0);
 
     // Add rounds until the diff reaches the target, but none that takes it over the limit.
     let mut last_round = 0;

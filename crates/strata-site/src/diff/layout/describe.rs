@@ -9,10 +9,8 @@ use super::LayoutOptions;
 use super::node::{Detail, Node, NodeKind};
 use super::sign::Sign;
 use super::values::{is_scalar, is_secret};
-use crate::diff::change::Change;
-use crate::diff::edit::{Edit, Kind};
-use crate::diff::fate::ResourceFate;
 use crate::diff::outline::{Item, Weight};
+use crate::diff::{Change, Edit, Kind, ResourceFate};
 use crate::model::State;
 use crate::model::records::SENSITIVE;
 
@@ -90,13 +88,9 @@ impl LayoutOptions<'_> {
 
     /// Whether a resource still exists after an edit has removed it from the configuration.
     fn outlives_removal(&self, edit: &Edit) -> bool {
+        use ResourceFate::{Forgotten, Imported, MovedFrom, MovedTo, Pruned};
         self.unmanages(edit)
-            || !matches!(
-                edit.fate,
-                None | Some(
-                    ResourceFate::Destroyed | ResourceFate::Purged(_) | ResourceFate::MayBePruned
-                )
-            )
+            || matches!(edit.fate, Some(Pruned | MovedFrom(_) | MovedTo(_) | Forgotten | Imported))
     }
 
     /// Describes the members that a list gains or loses, or one member that replaces another.
@@ -127,10 +121,12 @@ impl LayoutOptions<'_> {
         }
         if let Some(ResourceFate::Purged(directory)) = &edit.fate {
             // The edit is that of a `path`, or of a file in a `source`.
-            let paths = edit.old.value().and_then(Value::as_str).zip(edit.new.value());
-            let moved =
-                paths.map(|(old, new)| format!("{}; {old} is ", new.as_str().unwrap_or_default()));
-            let start = moved.unwrap_or_default();
+            let start = match (edit.old.value().and_then(Value::as_str), edit.new.value()) {
+                (Some(old), Some(new)) => {
+                    format!("{}; {old} is ", new.as_str().unwrap_or_default())
+                }
+                _ => String::new(),
+            };
             return Detail::words(&format!("{start}DELETED by the purge of {directory}"));
         }
         if edit.fate == Some(ResourceFate::Pruned)
@@ -152,7 +148,7 @@ impl LayoutOptions<'_> {
 
     /// Describes a new error.
     fn failure_detail(&self, edit: &Edit) -> Detail {
-        if !edit.is_of_resource() {
+        if !edit.is_of_resource {
             return Detail::words(&error_with_code(&edit.new));
         }
         let verb = if edit.doubt.is_some() { "may start" } else { "starts" };
@@ -169,7 +165,7 @@ impl LayoutOptions<'_> {
             if let Some(new) = edit.new.value() {
                 return self.value_between("no longer fails → ", new, "");
             }
-            if !edit.is_of_resource() {
+            if !edit.is_of_resource {
                 return Detail::words("no longer fails");
             }
         }
@@ -246,8 +242,5 @@ pub(super) const fn is_member_edit(edit: &Edit) -> bool {
 
 /// Writes the error of one side as `error[CODE]: MESSAGE`, or nothing if it has none.
 fn error_with_code(state: &State) -> String {
-    match state.error() {
-        Some(error) => format!("error[{}]: {}", error.code, error.message),
-        None => String::new(),
-    }
+    state.error().map_or_default(|error| format!("error[{}]: {}", error.code, error.message))
 }

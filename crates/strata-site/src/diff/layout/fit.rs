@@ -184,14 +184,8 @@ fn can_align(node: &Node) -> bool {
 
 /// Returns the width to pad the names of some siblings to.
 fn aligned_name_width(siblings: &[Node]) -> usize {
-    let mut widest = 0;
-    for node in siblings {
-        let name_width = length(&node.name);
-        if name_width <= MAX_ALIGNED {
-            widest = widest.max(name_width);
-        }
-    }
-    widest
+    let widths = siblings.iter().map(|node| length(&node.name));
+    widths.filter(|&width| width <= MAX_ALIGNED).max().unwrap_or(0)
 }
 
 /// Counts the columns of a node's place, with the gap before it.

@@ -7,9 +7,10 @@ use strata_files::OldAndNew;
 
 use super::line_writer::{LineWriter, MIN_ROOM};
 use super::node::{Detail, ItemList, Node, NodeKind};
-use super::shorten::{SplitText, shared_length, without_end, without_middle};
+use super::shorten::{SplitText, shared_length, split_both, without_end, without_middle};
 use super::sign::Sign;
 use super::{Style, length};
+use crate::diff::gaps::and_more;
 
 const ARROW: &str = " → ";
 
@@ -32,7 +33,7 @@ impl LineWriter {
             Detail::Words(text) => self.write_words(text, &style),
             Detail::Pair(values) => {
                 let new_style = if style == Style::Alarm { Style::Alarm } else { Style::Gained };
-                self.write_pair(values, new_style);
+                self.write_pair(values.as_ref().map(String::as_str), new_style);
             }
             Detail::List(list) => self.write_list(list, &style),
             Detail::Row { text, counterpart: Some(other) } if is_similar(text, other) => {
@@ -69,7 +70,7 @@ impl LineWriter {
     }
 
     /// Writes `old → new`, and highlights where they differ. `new_style` is the highlight of the new value.
-    fn write_pair(&mut self, values: &OldAndNew<String>, new_style: Style) {
+    fn write_pair(&mut self, values: OldAndNew<&str>, new_style: Style) {
         let full_width = pair_width(values);
         let unshortened = split_both(values, full_width);
         let difference_width =
@@ -77,8 +78,8 @@ impl LineWriter {
         self.make_room(full_width.min(2 * difference_width + 3 * MIN_ROOM));
 
         let half_room = self.room().saturating_sub(length(ARROW)) / 2;
-        let shorter_width = length(&values.old).min(length(&values.new));
-        let longer_width = length(&values.old).max(length(&values.new));
+        let shorter_width = length(values.old).min(length(values.new));
+        let longer_width = length(values.old).max(length(values.new));
         // Half a line must hold the difference with some context, and three fifths of each value.
         let half_is_enough =
             difference_width + MIN_ROOM <= half_room && 3 * longer_width <= 5 * half_room;
@@ -99,7 +100,7 @@ impl LineWriter {
     }
 
     /// Gives each value a line, so that equal parts are above each other.
-    fn write_pair_on_two_lines(&mut self, values: &OldAndNew<String>, new_style: Style) {
+    fn write_pair_on_two_lines(&mut self, values: OldAndNew<&str>, new_style: Style) {
         // The old value is indented by the width of the arrow below it.
         const INDENT: &str = "  ";
         self.make_room(self.columns);
@@ -113,13 +114,7 @@ impl LineWriter {
 
     /// Writes the items of a list until its lines are full, and counts the rest.
     fn write_list(&mut self, list: &ItemList, style: &Style) {
-        let mut full_width = length(&list.start) + length(&list.end);
-        for item in &list.items {
-            full_width += length(item) + ITEM_SEPARATOR.len();
-        }
-        // The last item has no separator.
-        let full_width = full_width.saturating_sub(ITEM_SEPARATOR.len());
-        self.make_room(full_width.min(3 * MIN_ROOM));
+        self.make_room(list_width(list).min(3 * MIN_ROOM));
         self.write_words(&list.start, style);
 
         let mut lines_left = list.max_lines;
@@ -128,7 +123,7 @@ impl LineWriter {
                 let reserved = ITEM_SEPARATOR.len() + width_after_item(list, index, lines_left);
                 let room = self.room().saturating_sub(reserved);
                 if lines_left == 1 && room < length(item).min(2 * MIN_ROOM) {
-                    self.push(Style::Faint.on(format!(" and {} more", list.items.len() - index)));
+                    self.push(Style::Faint.on(and_more(list.items.len() - index)));
                     break;
                 }
                 self.push(style.clone().on(ITEM_SEPARATOR));
@@ -155,25 +150,21 @@ impl LineWriter {
 pub(super) fn natural_width(node: &Node) -> usize {
     let detail_width = match &node.detail {
         Detail::Words(text) | Detail::Row { text, .. } => length(text),
-        Detail::Pair(values) => pair_width(values),
-        Detail::List(list) => {
-            length(&list.start) + length(&list.items.join(ITEM_SEPARATOR)) + length(&list.end)
-        }
+        Detail::Pair(values) => pair_width(values.as_ref().map(String::as_str)),
+        Detail::List(list) => list_width(list),
     };
     let gap = if detail_width > 0 && !node.remark.is_empty() { REMARK_GAP.len() } else { 0 };
     detail_width + gap + length(&node.remark)
 }
 
-fn pair_width(values: &OldAndNew<String>) -> usize {
-    length(&values.old) + length(ARROW) + length(&values.new)
+fn pair_width(values: OldAndNew<&str>) -> usize {
+    length(values.old) + length(ARROW) + length(values.new)
 }
 
-/// Splits two values at their difference, and shortens each to `room` columns.
-fn split_both(values: &OldAndNew<String>, room: usize) -> OldAndNew<SplitText> {
-    OldAndNew {
-        old: SplitText::new(&values.old, &values.new, room),
-        new: SplitText::new(&values.new, &values.old, room),
-    }
+fn list_width(list: &ItemList) -> usize {
+    let items: usize = list.items.iter().map(|item| length(item)).sum();
+    let separators = list.items.len().saturating_sub(1) * ITEM_SEPARATOR.len();
+    length(&list.start) + items + separators + length(&list.end)
 }
 
 /// Counts the columns to keep free after the item at `index`, for the text that may have to follow in its line.

@@ -9,7 +9,8 @@
 use hashbrown::HashSet;
 
 use super::sign::Sign;
-use crate::diff::excerpt::Excerpt;
+use super::text_row::{TextRow, rows_of};
+use crate::diff::Excerpt;
 use crate::model::records::SENSITIVE;
 
 /// The most changed lines of a text that is shown whole, even if some are redundant.
@@ -20,12 +21,6 @@ const MAX_SHOWN_WHOLE: usize = 10;
 /// A shorter run is often a bracket or a blank line.
 const MIN_REDUNDANT_RUN: usize = 4;
 
-/// One line of the diff of a text, as in [`Excerpt::rows`].
-pub(super) struct TextRow {
-    pub sign: Sign,
-    pub text: String,
-}
-
 /// The lines of a text, divided into those to show and those to count.
 pub(super) struct FocusedText {
     /// The lines to show, with a [`Sign::Gap`] where others are left out.
@@ -34,19 +29,7 @@ pub(super) struct FocusedText {
     pub left_out: Vec<TextRow>,
 }
 
-impl TextRow {
-    /// Whether the line is removed or added. A line that only changes in a hidden piece is neither.
-    pub(super) const fn is_visible_change(&self) -> bool {
-        matches!(self.sign, Sign::Removed | Sign::Added)
-    }
-}
-
 impl FocusedText {
-    /// Keeps every line.
-    pub(super) fn with_all_rows(excerpt: &Excerpt) -> Self {
-        Self { rows: rows_of(excerpt), left_out: Vec::new() }
-    }
-
     /// Keeps the lines that say something new, and the unchanged lines next to them.
     pub(super) fn without_redundant_rows(mut excerpt: Excerpt) -> Self {
         let mut left_out = take_vague_hunks(&mut excerpt);
@@ -65,7 +48,7 @@ impl FocusedText {
                 continue;
             }
             if is_after_gap && !rows.is_empty() {
-                rows.push(TextRow { sign: Sign::Gap, text: String::new() });
+                rows.push(TextRow::GAP);
             }
             is_after_gap = false;
             rows.push(row);
@@ -74,22 +57,15 @@ impl FocusedText {
     }
 }
 
-fn rows_of(excerpt: &Excerpt) -> Vec<TextRow> {
-    let rows = excerpt.rows().into_iter();
-    rows.map(|(symbol, text)| TextRow { sign: Sign::of_row(symbol), text }).collect()
-}
-
 /// Removes the hunks that only may change, and returns their lines. They stay if the excerpt has no others.
 fn take_vague_hunks(excerpt: &mut Excerpt) -> Vec<TextRow> {
     let mut rows = Vec::new();
     if excerpt.is_vague() {
         return rows;
     }
-    for hunk in &excerpt.hunks {
-        if hunk.is_vague {
-            for line in &hunk.gained {
-                rows.push(TextRow { sign: Sign::Doubtful, text: line.clone() });
-            }
+    for hunk in excerpt.hunks.iter().filter(|hunk| hunk.is_vague) {
+        for line in &hunk.gained {
+            rows.push(TextRow { sign: Sign::Doubtful, text: line.clone() });
         }
     }
     excerpt.retain(|hunk| !hunk.is_vague);

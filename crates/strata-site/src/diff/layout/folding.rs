@@ -8,6 +8,7 @@ use super::length;
 use super::node::{Node, NodeKind};
 use super::order::sort_and_rank;
 use super::subjects::MAX_REPEATED;
+use crate::diff::gaps::and_more;
 use crate::diff::outline::Weight;
 use crate::diff::subject::{type_of, within_module};
 
@@ -67,14 +68,8 @@ fn fold_into_one(mut alike: Vec<Node>, columns: usize) -> Node {
         name = join_names(&names, room);
     }
 
-    let mut subjects = Vec::new();
-    let mut cause = None;
-    for node in &alike {
-        subjects.extend_from_slice(&node.subjects);
-        if cause.is_none() {
-            cause.clone_from(&node.cause);
-        }
-    }
+    let subjects = alike.iter().flat_map(|node| &node.subjects).cloned().collect();
+    let cause = alike.iter().find_map(|node| node.cause.clone());
     Node { name, subjects, cause, ..alike.swap_remove(0) }
 }
 
@@ -95,10 +90,7 @@ fn join_names(names: &[&str], room: usize) -> String {
         }
         shown.push(middle);
     }
-    let mut middles = shown.join(", ");
-    if shown.len() < names.len() {
-        middles = format!("{middles} and {} more", names.len() - shown.len());
-    }
+    let middles = shown.join(", ") + &and_more(names.len() - shown.len());
     // Inside brackets, the list needs no braces.
     if start.ends_with('[') {
         format!("{start}{middles}{end}")

@@ -8,16 +8,12 @@ use std::collections::BTreeSet;
 use strata_diagnostics::{count, thousands};
 use strata_files::OldAndNew;
 
-use super::largest_gap::{data_of_missing_modules, first_and_more, largest_gap};
+use super::largest_gap::{MissingModuleData, first_and_more, largest_gap};
 use super::{Block, LayoutOptions};
-use crate::diff::Diff;
-use crate::diff::DoubtSource;
-use crate::diff::change::{Change, Effect};
-use crate::diff::edit::{Kind, Role, WHOLE_HOST};
-use crate::diff::fate::ResourceFate;
-use crate::diff::group::{Group, count_hosts};
-use crate::diff::remainder::{Remainder, RemainderKind};
 use crate::diff::subject::type_of;
+use crate::diff::{
+    Certainty, Change, Diff, DoubtSource, Effect, Kind, Remainder, RemainderKind, Role, WHOLE_HOST,
+};
 use crate::model::{HostId, host_noun};
 
 /// The number of lines that a reader is taken to see without scrolling.
@@ -41,8 +37,8 @@ pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
         clauses.push(answer_for_hosts(diff));
     }
     for (kind, adjective) in [(Kind::Added, "new"), (Kind::Removed, "retired")] {
-        let groups = diff.resources.iter().chain(&diff.groups);
-        let hosts = count_hosts(diff.hosts, groups.filter(|group| changes_presence(group, kind)));
+        let hosts =
+            diff.count_hosts_with(|Change { edit, .. }| edit.is_of_presence() && edit.kind == kind);
         if hosts > 0 {
             clauses.push(format!("{hosts} {adjective}"));
         }
@@ -60,12 +56,8 @@ pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
 
 /// Counts the hosts that start failing, and the further ones that may.
 fn failing_hosts(diff: &Diff) -> Option<String> {
-    let with = |is_wanted: fn(&Change) -> bool| {
-        let groups = diff.resources.iter().chain(&diff.groups);
-        count_hosts(diff.hosts, groups.filter(|group| group.changes.iter().any(is_wanted)))
-    };
-    let certain = with(Change::fails);
-    let possible = with(|change| change.fails() || change.is_possible_failure()) - certain;
+    let certain = diff.count_hosts_with(Change::fails);
+    let possible = diff.count_hosts_with(fails_or_may) - certain;
     let failing =
         format!("{} {}", count(certain, diff.noun()), if certain == 1 { "fails" } else { "fail" });
     match (certain, possible) {
@@ -76,26 +68,26 @@ fn failing_hosts(diff: &Diff) -> Option<String> {
     }
 }
 
+fn fails_or_may(change: &Change) -> bool {
+    change.fails() || change.is_possible_failure()
+}
+
 fn recovering_hosts(diff: &Diff) -> Option<String> {
-    let hosts = count_hosts_with(diff, Kind::Recovers);
+    let hosts = count_whole_hosts(diff, Kind::Recovers);
     let verb = if hosts == 1 { "stops" } else { "stop" };
     (hosts > 0).then(|| format!("{} {verb} failing", count(hosts, diff.noun())))
 }
 
 /// Counts the hosts to which something happens as a whole.
-pub(super) fn count_hosts_with(diff: &Diff, kind: Kind) -> usize {
-    let is_wanted = |change: &Change| change.edit.kind == kind && change.edit.key == WHOLE_HOST;
-    let groups = diff.resources.iter().chain(&diff.groups);
-    count_hosts(diff.hosts, groups.filter(|group| group.changes.iter().any(is_wanted)))
+pub(super) fn count_whole_hosts(diff: &Diff, kind: Kind) -> usize {
+    diff.count_hosts_with(|change| change.edit.kind == kind && change.edit.key == WHOLE_HOST)
 }
 
 /// Says that a further typical host, which was tried for code that no sample runs, has a new error.
 fn failing_trials(diff: &Diff) -> Option<String> {
     let trials = diff.remainders.iter().filter(|remainder| remainder.is_trial());
     let mut changes = trials.flat_map(|remainder| &remainder.changes);
-    changes
-        .any(|change| change.fails() || change.is_possible_failure())
-        .then(|| "hosts that are unlike the samples may fail".to_owned())
+    changes.any(fails_or_may).then(|| "hosts that are unlike the samples may fail".to_owned())
 }
 
 /// Names the files with a new error.
@@ -129,8 +121,7 @@ pub(super) fn hosts_to_list(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
             if lines_above < FIRST_SCREEN {
                 on_first_screen.insert(host);
             }
-            let changes_for_certain = diff.certainty[host as usize] == Some(true);
-            if changes_for_certain {
+            if diff.certainty[host as usize] == Some(Certainty::Changes) {
                 changing.insert(host);
             }
         }
@@ -145,23 +136,11 @@ pub(super) fn hosts_to_list(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
     }
 }
 
-/// Whether the hosts of a group are new ([`Kind::Added`]) or retired ([`Kind::Removed`]).
-fn changes_presence(group: &Group, kind: Kind) -> bool {
-    group.changes.iter().any(|change| change.edit.is_of_presence() && change.edit.kind == kind)
-}
-
 /// Says how much Terraform destroys, if anything.
 ///
 /// Modules are counted separately, because a module that Strata has not read has any number of resources.
 fn destructions(diff: &Diff) -> Option<String> {
-    let mut modules = 0;
-    for group in diff.resources.iter().chain(&diff.groups) {
-        for Change { edit, .. } in &group.changes {
-            if edit.fate == Some(ResourceFate::Destroyed) && type_of(&edit.key) == "module" {
-                modules += group.hosts.len();
-            }
-        }
-    }
+    let modules = diff.count_destroyed(|address| type_of(address) == "module");
     let resources = diff.destroyed() - modules;
     let words = match (resources, modules) {
         (0, 0) => return None,
@@ -174,9 +153,7 @@ fn destructions(diff: &Diff) -> Option<String> {
 
 /// Counts the stacks whose state gets another place. Until someone moves it, they would create everything again.
 fn new_backends(diff: &Diff) -> Option<String> {
-    let groups = diff.resources.iter().chain(&diff.groups);
-    let moves_state = |group: &&Group| group.changes.iter().any(|change| change.edit.moves_state());
-    let stacks = count_hosts(diff.hosts, groups.filter(moves_state));
+    let stacks = diff.count_hosts_with(|change| change.edit.moves_state());
     (diff.has_stacks && stacks > 0)
         .then(|| format!("the backend of {} changes", count(stacks, "stack")))
 }
@@ -191,7 +168,8 @@ fn doubts_only_other_hosts(diff: &Diff) -> bool {
 
 /// Says how many of the compared hosts change.
 fn answer_for_hosts(diff: &Diff) -> String {
-    let [certain, possible] = diff.affected_hosts();
+    let certain = diff.count_compiled(Certainty::Changes);
+    let possible = diff.count_compiled(Certainty::MayChange);
     let compared = diff.hosts - diff.not_compiled.len();
     let noun = if !diff.not_compiled.is_empty() {
         format!("compiled {}", diff.noun())
@@ -206,7 +184,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
         let others = if possible > 0 { format!(", {possible} may") } else { String::new() };
         return format!("{certain} of {all} {verb}{others}");
     }
-    let (modules, readers) = data_of_missing_modules(diff);
+    let MissingModuleData { modules, readers } = MissingModuleData::of(diff);
     if readers > 0 && readers >= possible {
         let verb = if readers == 1 { "gets" } else { "get" };
         let state = if modules.len() == 1 { "is" } else { "are" };
@@ -227,7 +205,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
     if diff.remainders.iter().any(|remainder| remainder.kind == RemainderKind::Unreached) {
         return format!("some changed code runs on none of {all}, so others may change");
     }
-    if compared == count_hosts_with(diff, Kind::StillFails) && diff.hosts > 0 {
+    if compared == count_whole_hosts(diff, Kind::StillFails) && diff.hosts > 0 {
         return format!("no {} was compared", diff.noun());
     }
     if !diff.is_conclusive() || !diff.unread_data.is_empty() {
@@ -264,15 +242,11 @@ fn answer_for_pair(diff: &Diff, names: OldAndNew<&str>, options: &LayoutOptions<
 
 /// Lists the changes that are differences: not an error on both sides, and not a repeat of another change.
 fn differences(diff: &Diff) -> Vec<&Change> {
-    let mut changes = Vec::new();
-    for group in diff.groups.iter().chain(&diff.resources).chain(&diff.no_effect) {
-        for change in &group.changes {
-            if change.edit.kind != Kind::StillFails && change.edit.role != Role::Repeated {
-                changes.push(change);
-            }
-        }
-    }
+    let groups = diff.effective_groups().chain(&diff.no_effect);
+    let changes = groups.flat_map(|group| &group.changes);
     changes
+        .filter(|change| change.edit.kind != Kind::StillFails && change.edit.role != Role::Repeated)
+        .collect()
 }
 
 /// Writes a count such as "2 inputs and 5 resources". Returns `None` unless both keys and resources differ.

@@ -1,83 +1,97 @@
-//! Names, for the end of a headline, the largest thing that a diff has not compared. The notes have the others.
+//! Writes the last clause of a headline, which names the largest thing that the diff has not compared.
+//!
+//! An example is "`nginx` and 2 more are not installed". The closing notes name the smaller gaps.
 
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{count, one_line};
 
-use super::headline::count_hosts_with;
-use crate::diff::edit::Kind;
-use crate::diff::group::count_hosts;
-use crate::diff::{Diff, Gap, Remainder};
+use super::headline::count_whole_hosts;
+use crate::diff::gaps::and_more;
+use crate::diff::{Certainty, Diff, Gap, Kind, Remainder, count_hosts};
 
-/// A longer name loses its start.
+/// The most characters of a name. A longer name loses its start.
 const MAX_NAME: usize = 60;
 
+const NOT_READ: [&str; 2] = ["{} was not read", "{} were not read"];
+const UNKNOWN: [&str; 2] =
+    ["{} depends on data that Strata cannot read", "{} depend on data that Strata cannot read"];
+
+/// The changed keys that belong to modules which are not installed, such as `nginx::port`.
+pub(super) struct MissingModuleData {
+    pub modules: BTreeSet<String>,
+    /// The number of hosts that get such a key.
+    pub readers: usize,
+}
+
+/// Returns the clause for the gap with the most items. Hosts that fail on both sides win over any gap.
 pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
-    let failing = count_hosts_with(diff, Kind::StillFails);
+    let failing = count_whole_hosts(diff, Kind::StillFails);
     if failing > 0 {
         let verb = if failing == 1 { "fails" } else { "fail" };
         return Some(format!("{} {verb} on both sides", count(failing, diff.noun())));
     }
-    // The last of the largest wins, so the least telling ones come first.
+    // Each clause has the size of its gap. In a tie the last one wins, so the least important come first.
     let mut clauses = Vec::new();
-    // A file that is no data seldom reaches a host, so it is news only where nothing else is.
-    if !diff.unread_data.is_empty() || !diff.not_read.is_empty() && diff.affected_hosts() == [0, 0]
-    {
-        let names = if diff.unread_data.is_empty() { &diff.not_read } else { &diff.unread_data };
-        let verb = if names.len() == 1 { "was" } else { "were" };
-        clauses
-            .push((diff.unread_data.len(), format!("{} {verb} not read", first_and_more(names))));
+    if !diff.unread_data.is_empty() {
+        let words = about_names(&diff.unread_data, NOT_READ);
+        clauses.push((diff.unread_data.len(), words));
+    } else if !diff.not_read.is_empty() && affects_no_host(diff) {
+        // Files other than data seldom reach a host, so any other gap wins.
+        clauses.push((0, about_names(&diff.not_read, NOT_READ)));
     }
     if !diff.unknown.is_empty() {
-        let verb = if diff.unknown.len() == 1 { "depends" } else { "depend" };
-        clauses.push((
-            diff.unknown.len(),
-            format!("{} {verb} on data that Strata cannot read", first_and_more(&diff.unknown)),
-        ));
+        clauses.push((diff.unknown.len(), about_names(&diff.unknown, UNKNOWN)));
     }
-    for (gap, items) in diff.gaps.iter().rev() {
-        // Unknown roles are the same for each change, so any other gap says more.
-        let size = if *gap == Gap::UNTYPICAL { 0 } else { items.len() };
-        clauses.extend(in_words(diff, *gap, items).map(|words| (size, words)));
+    for (&gap, items) in diff.gaps.iter().rev() {
+        if gap == Gap::UNTYPICAL {
+            // Every diff of the site has the same unknown roles, so any other gap says more.
+            clauses.push((0, format!("the role of {} is unknown", count(items.len(), "sample"))));
+        } else if !is_earlier_in_headline(diff, gap) {
+            clauses.push((items.len(), about_names(items, gap.headline)));
+        }
     }
     clauses.into_iter().max_by_key(|(size, _)| *size).map(|(_, words)| words)
 }
 
-/// Returns `None` for a gap that the headline has elsewhere.
-fn in_words(diff: &Diff, gap: Gap, items: &BTreeSet<String>) -> Option<String> {
-    let is_in_headline = match gap {
+/// Whether another clause of the headline already mentions a gap.
+fn is_earlier_in_headline(diff: &Diff, gap: Gap) -> bool {
+    match gap {
         Gap::SKIPPED => true,
-        Gap::MODULE => diff.affected_hosts()[0] == 0 && data_of_missing_modules(diff).1 > 0,
-        Gap::UNREACHED => {
-            diff.affected_hosts() == [0, 0] && !diff.remainders.iter().any(Remainder::is_trial)
+        Gap::MODULE => {
+            diff.count_compiled(Certainty::Changes) == 0 && MissingModuleData::of(diff).readers > 0
         }
+        Gap::UNREACHED => affects_no_host(diff) && !diff.remainders.iter().any(Remainder::is_trial),
         _ => false,
-    };
-    if is_in_headline {
-        return None;
     }
-    if gap == Gap::UNTYPICAL {
-        return Some(format!("the role of {} is unknown", count(items.len(), "sample")));
-    }
-    let [one, several] = gap.headline;
-    let words = if items.len() == 1 { one } else { several };
-    Some(words.replace("{}", &first_and_more(items)))
 }
 
-/// Lists the missing modules that own a changed key, and counts the hosts that get such a key.
-pub(super) fn data_of_missing_modules(diff: &Diff) -> (BTreeSet<String>, usize) {
-    let mut modules = BTreeSet::new();
-    let mut groups = Vec::new();
-    for group in &diff.groups {
-        let owners = group.changes.iter().filter_map(|change| change.edit.key.split_once("::"));
-        let missing: Vec<_> =
-            owners.filter_map(|(owner, _)| diff.missing_modules.get(owner)).cloned().collect();
-        if !missing.is_empty() && diff.not_compiled.is_empty() {
-            modules.extend(missing);
-            groups.push(group);
+fn affects_no_host(diff: &Diff) -> bool {
+    diff.count_compiled(Certainty::Changes) + diff.count_compiled(Certainty::MayChange) == 0
+}
+
+/// Puts some names in place of `{}`, in the singular or the plural form of a clause.
+fn about_names(names: &BTreeSet<String>, [singular, plural]: [&str; 2]) -> String {
+    let clause = if names.len() == 1 { singular } else { plural };
+    clause.replace("{}", &first_and_more(names))
+}
+
+impl MissingModuleData {
+    /// Finds the keys in a diff. It finds none if some hosts were not compiled.
+    pub(super) fn of(diff: &Diff) -> Self {
+        let mut modules = BTreeSet::new();
+        let mut groups = Vec::new();
+        for group in &diff.groups {
+            let owners = group.changes.iter().filter_map(|change| change.edit.key.split_once("::"));
+            let missing: Vec<_> =
+                owners.filter_map(|(owner, _)| diff.missing_modules.get(owner)).cloned().collect();
+            if !missing.is_empty() && diff.not_compiled.is_empty() {
+                modules.extend(missing);
+                groups.push(group);
+            }
         }
+        Self { modules, readers: count_hosts(diff.hosts, groups.into_iter()) }
     }
-    (modules, count_hosts(diff.hosts, groups.into_iter()))
 }
 
 /// Writes "`a`" or "`a` and 2 more". There must be at least one name.
@@ -87,8 +101,5 @@ pub(super) fn first_and_more<'n>(names: impl IntoIterator<Item = &'n String>) ->
     if let Some((cut, _)) = first.char_indices().rev().nth(MAX_NAME) {
         first.replace_range(..cut, "…");
     }
-    match names.count() {
-        0 => format!("`{first}`"),
-        more => format!("`{first}` and {more} more"),
-    }
+    format!("`{first}`{}", and_more(names.count()))
 }

@@ -42,6 +42,7 @@ mod shorten;
 mod sign;
 mod statements;
 mod subjects;
+mod text_row;
 mod values;
 mod whole_resource;
 
@@ -135,7 +136,7 @@ pub struct Block {
 pub struct Line {
     /// The number of columns before the sign.
     pub indent: usize,
-    /// One of `+-~?!`, a space, or the sign of a [row of text](super::Excerpt::rows).
+    /// One of `+-~?!`, or a space. In a text, `…` marks a gap and `\` a remark.
     pub sign: char,
     /// Whether it is a line of a file. No space follows its sign then.
     pub is_of_text: bool,
@@ -213,7 +214,7 @@ impl LayoutOptions<'_> {
     /// Whether an edit changes a resource or a whole host, rather than a key or a variable.
     fn is_resource(&self, edit: &Edit) -> bool {
         match self.compared {
-            Compared::Sites => edit.is_of_resource() || edit.is_of_presence(),
+            Compared::Sites => edit.is_of_resource || edit.is_of_presence(),
             Compared::Bundles | Compared::Stacks => {
                 !edit.key.starts_with("var.") && !edit.key.starts_with("local.")
             }

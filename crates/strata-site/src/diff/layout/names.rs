@@ -7,22 +7,18 @@ use super::LayoutOptions;
 use super::node::{Detail, Node, NodeKind};
 use super::sign::Sign;
 use super::whole_resource::UNMANAGED;
-use crate::diff::change::Change;
-use crate::diff::edit::{Edit, Kind, WHOLE_HOST};
-use crate::diff::{Diff, kind_in_summary};
+use crate::diff::{Change, Diff, Edit, Kind, WHOLE_HOST, kind_in_summary};
 
 /// Returns a node for each path and each resource.
 pub(super) fn name_nodes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
     let mut unmanaged_resources = HashSet::new();
     let mut absent_resources = HashSet::new();
-    for group in diff.groups.iter().chain(&diff.resources) {
-        for Change { edit, .. } in &group.changes {
-            if options.unmanages(edit) {
-                unmanaged_resources.insert(edit.key.as_str());
-            }
-            if options.is_resource(edit) && edit.makes_absent() {
-                absent_resources.insert(edit.key.as_str());
-            }
+    for Change { edit, .. } in diff.effective_changes() {
+        if options.unmanages(edit) {
+            unmanaged_resources.insert(edit.key.as_str());
+        }
+        if options.is_resource(edit) && edit.makes_absent() {
+            absent_resources.insert(edit.key.as_str());
         }
     }
 

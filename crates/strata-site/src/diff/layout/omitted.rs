@@ -74,12 +74,8 @@ fn count_text_lines(lines: &[Node], omitted: Omitted) -> Option<Detail> {
 
 /// Counts changed attributes, and lists their names.
 fn count_attributes(attributes: &[Node], omitted: Omitted) -> Detail {
-    let mut names = Vec::new();
-    for attribute in attributes {
-        if !attribute.name.is_empty() {
-            names.push(attribute.name.clone());
-        }
-    }
+    let mut names: Vec<_> = attributes.iter().map(|attribute| attribute.name.clone()).collect();
+    names.retain(|name| !name.is_empty());
     names.dedup();
     let changes = omitted.count(attributes.len(), "change");
     let colon = if names.is_empty() { "" } else { ": " };

@@ -34,7 +34,7 @@ struct SortKey {
 
 #[derive(PartialEq, Eq, Hash)]
 struct NodeFamily {
-    weight: u8,
+    weight: Weight,
     type_name: String,
     attributes: Vec<String>,
 }
@@ -117,16 +117,11 @@ impl SortKey {
 
 impl NodeFamily {
     fn of(node: &Node) -> Self {
-        let mut attributes = Vec::new();
-        for child in &node.children {
-            if child.kind == NodeKind::Attribute {
-                attributes.push(child.name.clone());
-            }
-        }
+        let attributes = node.children.iter().filter(|child| child.kind == NodeKind::Attribute);
         Self {
-            weight: node.weight as u8,
+            weight: node.weight,
             type_name: type_of(node.first_subject()).to_owned(),
-            attributes,
+            attributes: attributes.map(|attribute| attribute.name.clone()).collect(),
         }
     }
 }

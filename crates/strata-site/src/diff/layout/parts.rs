@@ -11,9 +11,9 @@ use super::node::{Node, NodeKind};
 use super::shorten::shared_length;
 use super::subjects::MAX_REPEATED;
 use super::{LayoutOptions, length};
-use crate::diff::edit::{Edit, Kind};
 use crate::diff::outline::Item;
 use crate::diff::printed_path::Members;
+use crate::diff::{Edit, Kind};
 use crate::model::State;
 
 /// The most changed members of a list among which to look for replacements. The search takes quadratic time.

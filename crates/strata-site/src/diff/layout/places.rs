@@ -8,8 +8,8 @@ use strata_diagnostics::one_line;
 use strata_files::DiffSide;
 
 use super::{LayoutOptions, Piece, Style, length, width};
-use crate::diff::change::Change;
-use crate::diff::edit::Kind;
+use crate::diff::gaps::and_more;
+use crate::diff::{Change, Kind};
 use crate::model::{Location, State};
 
 /// The text between two locations. A long place may wrap after it.
@@ -64,7 +64,7 @@ impl LayoutOptions<'_> {
             push_separated(pieces, Style::Plain.on(one_line(scope)));
         }
         if scopes.len() > shown {
-            pieces.push(Style::Plain.on(format!(" and {} more", scopes.len() - shown)));
+            pieces.push(Style::Plain.on(and_more(scopes.len() - shown)));
         }
     }
 
@@ -76,7 +76,7 @@ impl LayoutOptions<'_> {
                 && !self.is_whole()
                 && width(pieces) + length(&text) > MAX_LOCATIONS_WIDTH
             {
-                pieces.push(Style::Plain.on(format!(" and {} more", locations.len() - position)));
+                pieces.push(Style::Plain.on(and_more(locations.len() - position)));
                 return;
             }
             let style = match side {

@@ -14,11 +14,12 @@
 use std::cmp::Reverse;
 
 use super::LayoutOptions;
-use super::focus::{FocusedText, TextRow};
+use super::focus::FocusedText;
 use super::node::{ALWAYS_CUT, Detail, Node, NodeKind};
 use super::shorten::shared_length;
 use super::sign::Sign;
-use crate::diff::edit::Edit;
+use super::text_row::{TextRow, rows_of};
+use crate::diff::Edit;
 
 /// About the most changed lines of one text to show for each side.
 const MAX_ROWS: usize = 16;
@@ -38,7 +39,7 @@ impl LayoutOptions<'_> {
         let excerpt = if self.is_whole() { edit.all_lines() } else { edit.lines() };
         let Some(excerpt) = excerpt else { return Vec::new() };
         let text = if self.is_whole() {
-            FocusedText::with_all_rows(&excerpt)
+            FocusedText { rows: rows_of(&excerpt), left_out: Vec::new() }
         } else {
             let mut text = FocusedText::without_redundant_rows(excerpt);
             unindent(&mut text.rows);
@@ -59,7 +60,8 @@ impl LayoutOptions<'_> {
     fn ranked_nodes(&self, rows: &[TextRow]) -> Vec<Node> {
         let has_visible_change = rows.iter().any(TextRow::is_visible_change);
         let invisible_changes = rows.iter().filter(|row| row.sign == Sign::Changed).count();
-        let runs = split_into_runs(rows);
+        let runs = rows.chunk_by(|row, next| row.sign == next.sign);
+        let runs: Vec<_> = runs.map(|rows| RowRun { sign: rows[0].sign, rows }).collect();
 
         let mut nodes = Vec::new();
         let mut first_rank = 0;
@@ -110,14 +112,6 @@ impl LayoutOptions<'_> {
 
 fn row_node(sign: Sign, detail: Detail, cut_rank: usize) -> Node {
     Node { cut_rank, ..Node::unnamed(NodeKind::Text, sign, detail) }
-}
-
-fn split_into_runs(rows: &[TextRow]) -> Vec<RowRun<'_>> {
-    let mut runs = Vec::new();
-    for rows in rows.chunk_by(|row, next| row.sign == next.sign) {
-        runs.push(RowRun { sign: rows[0].sign, rows });
-    }
-    runs
 }
 
 /// Finds the added lines that replace a run of removed ones, or the reverse. Only a remark may be between them.

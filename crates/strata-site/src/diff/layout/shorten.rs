@@ -23,11 +23,16 @@ pub(super) struct SplitText {
 }
 
 /// Shortens two texts to `room` columns each, so that the place where they differ stays visible.
-pub fn shortened_pair(OldAndNew { old, new }: OldAndNew<&str>, room: usize) -> OldAndNew<String> {
-    OldAndNew {
-        old: SplitText::new(old, new, room).joined(),
-        new: SplitText::new(new, old, room).joined(),
-    }
+pub fn shortened_pair(texts: OldAndNew<&str>, room: usize) -> OldAndNew<String> {
+    split_both(texts, room).map(|text| text.shared_start + &text.difference + &text.shared_end)
+}
+
+/// Splits two texts at their difference, and shortens each to `room` columns.
+pub(super) fn split_both(
+    OldAndNew { old, new }: OldAndNew<&str>,
+    room: usize,
+) -> OldAndNew<SplitText> {
+    OldAndNew { old: SplitText::new(old, new, room), new: SplitText::new(new, old, room) }
 }
 
 impl SplitText {
@@ -63,10 +68,6 @@ impl SplitText {
             ),
             shared_end: without_end(&String::from_iter(shared_end), end_room + unused_room),
         }
-    }
-
-    fn joined(self) -> String {
-        self.shared_start + &self.difference + &self.shared_end
     }
 }
 

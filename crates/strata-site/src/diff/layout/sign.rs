@@ -1,6 +1,6 @@
 //! The character at the start of a line, which says how its subject changes.
 
-use crate::diff::edit::Kind;
+use crate::diff::Kind;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Sign {
@@ -30,18 +30,6 @@ impl Sign {
             Kind::Removed => Self::Removed,
             Kind::Fails | Kind::StillFails => Self::Failing,
             _ => Self::Changed,
-        }
-    }
-
-    /// Reads the sign of a [row of an excerpt](crate::diff::excerpt::Excerpt::rows).
-    pub(super) const fn of_row(symbol: char) -> Self {
-        match symbol {
-            '+' => Self::Added,
-            '-' => Self::Removed,
-            '~' => Self::Changed,
-            '…' => Self::Gap,
-            '\\' => Self::Remark,
-            _ => Self::Blank,
         }
     }
 

@@ -9,10 +9,8 @@ use super::LayoutOptions;
 use super::grouping::{count_by_type, group_by};
 use super::node::{Detail, Node, NodeKind};
 use super::sign::Sign;
-use crate::diff::Diff;
-use crate::diff::change::Effect;
-use crate::diff::edit::{Edit, Kind, Role, WHOLE_HOST};
 use crate::diff::outline::{Item, SharedDoubt, Weight};
+use crate::diff::{Diff, Edit, Effect, Kind, Role, WHOLE_HOST};
 use crate::model::HostId;
 
 /// Describes a change of whole hosts, such as a failing catalog or a new host.
@@ -101,23 +99,15 @@ pub(super) fn inputs_of_new_stack(
 
 /// Lists the classes of a new or retired host. Its edit stores them as attributes.
 fn declared_classes(edit: &Edit) -> Vec<String> {
-    let mut classes = Vec::new();
-    if let Some(attributes) = &edit.declared.attributes {
-        for (_, leaf) in attributes.leaves() {
-            if let Some(class) = leaf.as_str() {
-                classes.push(class.to_owned());
-            }
-        }
-    }
-    classes
+    let Some(attributes) = &edit.declared.attributes else { return Vec::new() };
+    attributes.leaves().filter_map(|(_, leaf)| leaf.as_str()).map(str::to_owned).collect()
 }
 
 /// Lists the edits of resources that directly affect any of `hosts`, and repeat no other edit.
 fn direct_resource_edits<'d>(hosts: &[HostId], diff: &'d Diff) -> Vec<&'d Edit> {
     let mut edits = Vec::new();
     for group in &diff.resources {
-        let reaches_hosts = hosts.iter().any(|host| group.hosts.binary_search(host).is_ok());
-        if !reaches_hosts {
+        if !hosts.iter().any(|&host| group.has_host(host)) {
             continue;
         }
         for change in &group.changes {

@@ -16,9 +16,8 @@ use super::node::{ALWAYS_CUT, Detail, Node, NodeKind};
 use super::parts::{ChangedPart, DescribeAs};
 use super::sign::Sign;
 use super::{LayoutOptions, length};
-use crate::diff::edit::WHOLE_HOST;
 use crate::diff::outline::{Item, Weight};
-use crate::diff::refreshes::Refreshes;
+use crate::diff::{Refreshes, WHOLE_HOST};
 
 /// The longest common start of several paths to repeat in each line. A longer one gets a line of its own.
 pub(super) const MAX_REPEATED: usize = 30;

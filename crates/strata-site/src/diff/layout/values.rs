@@ -103,10 +103,7 @@ impl LayoutOptions<'_> {
 
 /// Appends a step to a dotted path, which may be empty.
 fn path_below(path: &str, step: Step) -> String {
-    let mut joined = format!("{path}.{step}");
-    let leading_dots = joined.len() - joined.trim_start_matches('.').len();
-    joined.drain(..leading_dots);
-    joined
+    format!("{path}.{step}").trim_start_matches('.').to_owned()
 }
 
 pub(super) fn is_secret(value: &Value) -> bool {

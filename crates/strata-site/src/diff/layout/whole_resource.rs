@@ -5,11 +5,9 @@ use strata_value::{Key, Map, Value};
 
 use super::LayoutOptions;
 use super::node::Detail;
-use crate::diff::change::Change;
 use crate::diff::declared::Declared;
-use crate::diff::edit::{Edit, Kind};
-use crate::diff::fate::ResourceFate;
 use crate::diff::subject::type_of;
+use crate::diff::{Change, Edit, Kind, ResourceFate};
 
 /// The words for a resource that leaves the configuration, and stays on the host.
 ///
@@ -57,10 +55,7 @@ impl LayoutOptions<'_> {
         if edit.doubt.is_some() {
             return Detail::words(if self.are_peers { "only in the first" } else { "gone" });
         }
-        match edit.old.value() {
-            Some(old) => Detail::list("", self.leaf_texts(old)),
-            None => Detail::list("", Vec::new()),
-        }
+        Detail::list("", edit.old.value().map_or_default(|old| self.leaf_texts(old)))
     }
 
     /// Lists the attributes of a new resource, after a word for anything that its sign does not say.

@@ -4,17 +4,12 @@
 //! ones changes; with only the doubtful ones, it may change.
 
 use super::{HostEntry, HostEvidence, Ledger};
-use crate::diff::Diff;
-use crate::diff::change::{Change, Effect};
-use crate::diff::edit::Kind;
-use crate::diff::gaps::Gap;
-use crate::diff::group::Group;
+use crate::diff::{Change, Diff, Effect, Gap, Group, Kind};
 use crate::model::HostId;
 
-/// How sure it is that a host changes. The least sure is first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Certainty {
-    Unchanged,
+/// How sure it is that a host changes. The less sure is first, and a host that stays as it is has `None`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Certainty {
     MayChange,
     Changes,
 }
@@ -25,19 +20,18 @@ impl Ledger<'_> {
         // The two numbers count every change of a resource, even an inert one.
         let certainties = self.certainties(diff, |_| Effect::Direct);
         for (host, certainty) in self.hosts.iter().zip(certainties) {
-            if host.is_guessed() || certainty == Certainty::MayChange {
+            if host.is_guessed() || certainty == Some(Certainty::MayChange) {
                 diff.may_change += 1;
-            } else if certainty == Certainty::Changes {
+            } else if certainty == Some(Certainty::Changes) {
                 diff.changed += 1;
             }
         }
-        let certainties = self.certainties(diff, |change| change.effect);
-        diff.certainty = certainties.into_iter().map(Certainty::is_change_certain).collect();
+        diff.certainty = self.certainties(diff, |change| change.effect);
     }
 
     /// Returns the certainty of each host. `effect_of` says how the change of a resource acts on a host.
-    fn certainties(&self, diff: &Diff, effect_of: fn(&Change) -> Effect) -> Vec<Certainty> {
-        let mut certainties = vec![Certainty::Unchanged; self.hosts.len()];
+    fn certainties(&self, diff: &Diff, effect_of: fn(&Change) -> Effect) -> Vec<Option<Certainty>> {
+        let mut certainties = vec![None; self.hosts.len()];
         for group in &diff.resources {
             let certainty = match group.changes.iter().map(effect_of).max() {
                 Some(Effect::Direct) if group.is_certain() => Certainty::Changes,
@@ -49,10 +43,7 @@ impl Ledger<'_> {
             }
         }
         for group in &diff.groups {
-            let certainty = certainty_of_keys(group);
-            if certainty == Certainty::Unchanged {
-                continue;
-            }
+            let Some(certainty) = certainty_of_keys(group) else { continue };
             for &host in &group.hosts {
                 match self.hosts[host as usize].evidence {
                     // For a host with catalogs, only its resources count.
@@ -83,34 +74,33 @@ impl HostEntry<'_> {
     }
 }
 
-impl Certainty {
-    /// Converts to the form of [`Diff::certainty`], which is `None` without a change.
-    const fn is_change_certain(self) -> Option<bool> {
-        match self {
-            Self::Unchanged => None,
-            Self::MayChange => Some(false),
-            Self::Changes => Some(true),
-        }
+impl Diff {
+    /// Counts the compiled hosts with some certainty, for a headline.
+    ///
+    /// Unlike [`Self::changed`] and [`Self::may_change`], it ignores a class parameter that changes no resource.
+    pub(crate) fn count_compiled(&self, wanted: Certainty) -> usize {
+        let hosts = (0..).zip(&self.certainty).filter(|(_, certainty)| **certainty == Some(wanted));
+        hosts.filter(|(host, _)| self.not_compiled.binary_search(host).is_err()).count()
     }
 }
 
 /// Returns how sure it is that some key of a group changes. A lookup that still fails is not a change.
-fn certainty_of_keys(group: &Group) -> Certainty {
-    let mut certainty = Certainty::Unchanged;
+fn certainty_of_keys(group: &Group) -> Option<Certainty> {
+    let mut certainty = None;
     for Change { edit, .. } in &group.changes {
         if edit.kind == Kind::StillFails {
             continue;
         }
         if edit.doubt.is_none() {
-            return Certainty::Changes;
+            return Some(Certainty::Changes);
         }
-        certainty = Certainty::MayChange;
+        certainty = Some(Certainty::MayChange);
     }
     certainty
 }
 
 /// Makes the certainty of a host at least `certainty`.
-fn raise(certainties: &mut [Certainty], host: HostId, certainty: Certainty) {
+fn raise(certainties: &mut [Option<Certainty>], host: HostId, certainty: Certainty) {
     let known = &mut certainties[host as usize];
-    *known = certainty.max(*known);
+    *known = Some(certainty).max(*known);
 }

@@ -4,10 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_files::OldAndNew;
 
-use crate::diff::change::Change;
-use crate::diff::gaps::Gaps;
-use crate::diff::group::Group;
-use crate::diff::remainder::Remainder;
+use crate::diff::{Change, Gaps, Group, Remainder};
 use crate::model::{HostId, SecretInputs};
 
 /// The differences that a comparison has found. Only its [`Ledger`](super::Ledger) can tell whether they are all.

@@ -6,10 +6,10 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Map, Value};
 
 use super::Ledger;
+use crate::diff::change::edit_without_values;
 use crate::diff::compare::compare;
-use crate::diff::edit::{Edit, Kind, WHOLE_HOST};
-use crate::diff::group::{Group, GroupCollector};
 use crate::diff::tally::Tally;
+use crate::diff::{Group, GroupCollector, Kind, WHOLE_HOST};
 use crate::model::{HostId, State};
 
 /// The key under which a diff shows the changed facts of a listed host.
@@ -78,10 +78,9 @@ impl ListedHosts {
     pub(super) fn add_changes(&self, keys: &mut Vec<Group>, resources: &[Group]) {
         let mut tally = Tally::default();
         for host in self.differing() {
-            let has_change = |group: &Group| group.hosts.binary_search(&host).is_ok();
             // Saved facts are complete, so they only explain a change.
             let is_idle = self.with_other_saved_facts.contains(&host)
-                && !keys.iter().chain(resources).any(has_change);
+                && !keys.iter().chain(resources).any(|group| group.has_host(host));
             let edits = match &self.facts[&host] {
                 OldAndNew { old: Some(old), new: Some(new) } if is_idle || old == new => continue,
                 OldAndNew { old: Some(old), new: Some(new) } => {
@@ -89,10 +88,15 @@ impl ListedHosts {
                     let new = State::Value(Value::map(new.clone()));
                     compare(FACTS, OldAndNew { old: &old, new: &new })
                 }
-                _ if shows_presence(resources, host) => continue,
+                _ if resources
+                    .iter()
+                    .any(|group| group.has_host(host) && group.changes_presence()) =>
+                {
+                    continue;
+                }
                 OldAndNew { old, .. } => {
                     let kind = if old.is_none() { Kind::Added } else { Kind::Removed };
-                    vec![Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)]
+                    vec![edit_without_values(WHOLE_HOST, kind)]
                 }
             };
             tally.add(&[host], edits, None);
@@ -109,15 +113,4 @@ impl ListedHosts {
         }
         *keys = groups.into_sorted();
     }
-}
-
-fn shows_presence(resources: &[Group], host: HostId) -> bool {
-    for group in resources {
-        if group.hosts.binary_search(&host).is_ok()
-            && group.changes.iter().any(|change| change.edit.is_of_presence())
-        {
-            return true;
-        }
-    }
-    false
 }

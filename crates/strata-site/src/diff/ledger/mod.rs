@@ -34,12 +34,13 @@ use strata_files::path::PathExt as _;
 
 use super::{DiffPaths, Gap, Gaps, Progress};
 use crate::model::{Assumption, HostId};
+pub use certainty::Certainty;
 pub use differences::Differences;
 pub(crate) use listed::FACTS;
 pub use listed::ListedHosts;
 
 /// The changed paths and the hosts of one comparison, and how far it has accounted for them.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct Ledger<'l> {
     /// The files that differ. `None` unless two revisions are compared.
     changes: Option<&'l Changes>,
@@ -127,17 +128,7 @@ impl<'l> Ledger<'l> {
     /// Opens the ledger of two states that are not revisions, such as two hosts or two bundles.
     pub fn of_hosts(hosts: &[&'l str]) -> Self {
         let entries = hosts.iter().map(|name| HostEntry { name, ..HostEntry::default() });
-        Self {
-            changes: None,
-            paths: BTreeMap::new(),
-            hosts: entries.collect(),
-            gaps: Gaps::new(),
-            has_further_hosts: false,
-            value_paths: DiffPaths::default(),
-            listed: ListedHosts::default(),
-            is_gate: false,
-            progress: None,
-        }
+        Self { hosts: entries.collect(), ..Self::default() }
     }
 
     /// Limits a comparison of keys to some paths into their values.
@@ -173,13 +164,11 @@ impl<'l> Ledger<'l> {
 
     /// Lists the changed paths about which nothing has been said yet.
     pub fn open_paths(&self) -> Vec<&'l str> {
-        let mut open = Vec::new();
-        for (path, entry) in &self.paths {
-            if entry.evidence.is_none() && entry.gaps.is_empty() {
-                open.push(*path);
-            }
-        }
-        open
+        let open = self
+            .paths
+            .iter()
+            .filter(|(_, entry)| entry.evidence.is_none() && entry.gaps.is_empty());
+        open.map(|(path, _)| *path).collect()
     }
 
     /// Closes a changed path, unless it is also [left open](Self::leave_open).

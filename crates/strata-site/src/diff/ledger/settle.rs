@@ -9,19 +9,8 @@ use std::sync::Arc;
 use strata_files::path::PathExt as _;
 
 use super::{Differences, Evidence, HostEvidence, Ledger, from_root};
-use crate::diff::Diff;
-use crate::diff::edit::Kind;
-use crate::diff::gaps::{Gap, Gaps};
-use crate::diff::group::{Group, GroupCollector};
-use crate::diff::not_read::FileClass;
+use crate::diff::{Diff, FileClass, Gap, Gaps, Group, GroupCollector, Kind};
 use crate::model::{About, Assumption, HostId, SecretInputs};
-
-/// The changes of keys, split by whether they change a resource.
-struct KeysByEffect {
-    /// The changes that take effect, or may.
-    with_effect: Vec<Group>,
-    without_effect: Vec<Group>,
-}
 
 impl Ledger<'_> {
     /// Makes the diff. Each entry that is still open becomes a gap.
@@ -34,12 +23,6 @@ impl Ledger<'_> {
             // Both sides were compiled with the same facts, so a catalog may not be the one that its host gets.
             self.forget_idle_keys();
         }
-        let has_catalogs = found.resources.is_some();
-        let keys = if has_catalogs {
-            self.split_by_effect(found.groups)
-        } else {
-            KeysByEffect { with_effect: found.groups, without_effect: Vec::new() }
-        };
         for (key, hosts) in &mut found.possible {
             hosts.retain(|host| !self.is_idle(*host, key));
         }
@@ -49,10 +32,10 @@ impl Ledger<'_> {
             hosts: self.hosts.len(),
             changed: 0,
             may_change: 0,
-            groups: keys.with_effect,
-            has_catalogs,
+            groups: found.groups,
+            has_catalogs: found.resources.is_some(),
             resources: found.resources.unwrap_or_default(),
-            no_effect: keys.without_effect,
+            no_effect: Vec::new(),
             has_samples: found.has_samples,
             is_of_module: found.is_of_module,
             has_stacks: false,
@@ -75,6 +58,9 @@ impl Ledger<'_> {
             has_typical_hosts: false,
             assumptions: BTreeSet::new(),
         };
+        if diff.has_catalogs {
+            self.set_apart_idle_keys(&mut diff);
+        }
         self.listed.add_changes(&mut diff.groups, &diff.resources);
         found.written_secrets.hide_in(&mut diff);
         found.secret_inputs.hide_in(&mut diff);
@@ -122,11 +108,11 @@ impl Ledger<'_> {
         }
     }
 
-    /// Splits the hosts of each changed key by whether it has an effect on them, and groups the changes again.
-    fn split_by_effect(&self, groups: Vec<Group>) -> KeysByEffect {
+    /// Moves each changed key to [`Diff::no_effect`] for the hosts on which it changes no resource.
+    fn set_apart_idle_keys(&self, diff: &mut Diff) {
         let with_effect = GroupCollector::default();
         let without_effect = GroupCollector::default();
-        for Group { hosts, changes } in groups {
+        for Group { hosts, changes } in diff.groups.drain(..) {
             for change in changes {
                 // A broken file is worth showing even if the host does not need it.
                 let may_be_idle = change.edit.kind != Kind::StillFails;
@@ -136,10 +122,8 @@ impl Ledger<'_> {
                 with_effect.add_change(other_hosts, change);
             }
         }
-        KeysByEffect {
-            with_effect: with_effect.into_sorted(),
-            without_effect: without_effect.into_sorted(),
-        }
+        diff.groups = with_effect.into_sorted();
+        diff.no_effect = without_effect.into_sorted();
     }
 
     /// Copies the assumptions of the hosts to their changes, and to the diff as a whole.
@@ -165,9 +149,7 @@ impl Ledger<'_> {
     /// Adds the ledger's own gaps to `gaps`, and a gap for each host that is still open.
     fn report_gaps_and_hosts(&self, gaps: &mut Gaps) {
         for (gap, items) in &self.gaps {
-            for item in items {
-                add_item(gaps, *gap, item);
-            }
+            gaps.entry(*gap).or_default().extend(items.iter().cloned());
         }
         for host in &self.hosts {
             if let Some(gap) = host.gap {

@@ -7,11 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::listing::Listing;
 use super::{Item, Weight};
-use crate::diff::Diff;
-use crate::diff::DoubtSource;
-use crate::diff::change::{Change, MissingInput};
-use crate::diff::edit::WHOLE_HOST;
-use crate::diff::gaps::listed;
+use crate::diff::{Change, Diff, DoubtSource, MissingInput, WHOLE_HOST, listed};
 use crate::model::HostId;
 
 /// One cause that puts several changes in doubt.
@@ -21,6 +17,8 @@ pub struct SharedDoubt<'d> {
     pub vague: Vec<&'d Change>,
     /// All changes with this cause, including the vague ones.
     all: Vec<&'d Change>,
+    /// The hosts for which any of the changes is listed.
+    pub(super) hosts: BTreeSet<HostId>,
 }
 
 /// The cause of a doubt. Changes with equal causes share it.
@@ -35,36 +33,29 @@ enum Cause<'d> {
 /// The shared doubts of a diff.
 #[derive(Default)]
 pub(super) struct SharedDoubts<'d> {
-    by_cause: BTreeMap<Cause<'d>, DoubtOfHosts<'d>>,
-}
-
-/// A shared doubt, with the hosts of all its changes.
-#[derive(Default)]
-pub(super) struct DoubtOfHosts<'d> {
-    pub hosts: BTreeSet<HostId>,
-    pub doubt: SharedDoubt<'d>,
+    by_cause: BTreeMap<Cause<'d>, SharedDoubt<'d>>,
 }
 
 impl<'d> SharedDoubts<'d> {
     /// Finds the causes that put at least two listed changes in doubt.
     pub(super) fn of(diff: &'d Diff, listing: &Listing<'_>) -> Self {
-        let mut by_cause: BTreeMap<Cause<'d>, DoubtOfHosts<'d>> = BTreeMap::new();
-        for group in diff.resources.iter().chain(&diff.groups) {
+        let mut by_cause: BTreeMap<Cause<'d>, SharedDoubt<'d>> = BTreeMap::new();
+        for group in diff.effective_groups() {
             for change in &group.changes {
                 let Some(cause) = cause_of(change) else { continue };
                 let listed_hosts = listing.hosts(group.hosts[..].into(), change);
                 if listed_hosts.is_empty() {
                     continue;
                 }
-                let DoubtOfHosts { hosts, doubt } = by_cause.entry(cause).or_default();
-                hosts.extend(&*listed_hosts);
+                let doubt = by_cause.entry(cause).or_default();
+                doubt.hosts.extend(&*listed_hosts);
                 doubt.all.push(change);
                 if Weight::of(change) == Weight::Vague {
                     doubt.vague.push(change);
                 }
             }
         }
-        by_cause.retain(|_, shared| shared.doubt.all.len() > 1);
+        by_cause.retain(|_, doubt| doubt.all.len() > 1);
         Self { by_cause }
     }
 
@@ -78,7 +69,7 @@ impl<'d> SharedDoubts<'d> {
     }
 
     /// Lists the doubts in the order of their causes.
-    pub(super) fn into_list(self) -> impl Iterator<Item = DoubtOfHosts<'d>> {
+    pub(super) fn into_list(self) -> impl Iterator<Item = SharedDoubt<'d>> {
         self.by_cause.into_values()
     }
 }
@@ -90,7 +81,7 @@ impl SharedDoubt<'_> {
     pub fn subjects(&self, columns: usize) -> String {
         let mut names = BTreeSet::new();
         for Change { edit, .. } in &self.vague {
-            let name = if edit.is_of_resource() { &edit.key } else { &edit.path };
+            let name = if edit.is_of_resource { &edit.key } else { &edit.path };
             names.insert(name.as_str());
         }
         // A doubt about a whole host stands for resources that Strata has not seen.

@@ -13,10 +13,7 @@ use std::borrow::Cow;
 use hashbrown::HashSet;
 
 use super::Weight;
-use crate::diff::Diff;
-use crate::diff::change::{Change, Effect};
-use crate::diff::edit::{Kind, Role};
-use crate::diff::remainder::Remainder;
+use crate::diff::{Change, Diff, Effect, Kind, Remainder, Role};
 use crate::model::HostId;
 
 /// The facts about a diff that decide where its changes are listed.
@@ -34,7 +31,7 @@ impl<'d> Listing<'d> {
         let mut new_or_retired_hosts = HashSet::new();
         let mut causing_keys = HashSet::new();
         for group in &diff.resources {
-            if group.changes.iter().any(|change| change.edit.is_of_presence()) {
+            if group.changes_presence() {
                 new_or_retired_hosts.extend(&group.hosts);
             }
             for change in &group.changes {

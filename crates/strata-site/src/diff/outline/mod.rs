@@ -103,30 +103,7 @@ impl Diff {
         let is_arrival =
             |change: &Change| change.edit.is_of_presence() && change.edit.kind == Kind::Added;
         let arrivals = self.resources.iter().filter(|group| group.changes.iter().any(is_arrival));
-        hosts
-            .iter()
-            .all(|host| arrivals.clone().any(|group| group.hosts.binary_search(host).is_ok()))
-    }
-
-    /// Counts the hosts that change, and the further ones that may, for a headline.
-    ///
-    /// Unlike [`Self::changed`] and [`Self::may_change`], it leaves out a class parameter that changes no resource, and the hosts that were not compiled.
-    pub fn affected_hosts(&self) -> [usize; 2] {
-        let mut changing = 0;
-        let mut maybe_changing = 0;
-        for (host, certainty) in (0..).zip(&self.certainty) {
-            let Some(is_certain) =
-                certainty.filter(|_| self.not_compiled.binary_search(&host).is_err())
-            else {
-                continue;
-            };
-            if is_certain {
-                changing += 1;
-            } else {
-                maybe_changing += 1;
-            }
-        }
-        [changing, maybe_changing]
+        hosts.iter().all(|&host| arrivals.clone().any(|group| group.has_host(host)))
     }
 }
 

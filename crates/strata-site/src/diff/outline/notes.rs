@@ -4,10 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostic, Severity, count, one_line};
 
-use crate::diff::Change;
-use crate::diff::Diff;
-use crate::diff::WHOLE_HOST;
-use crate::diff::gaps::listed;
+use crate::diff::{Change, Diff, WHOLE_HOST, listed};
 use crate::model::{Assumption, HostId};
 
 /// The most lines that all notes take together.
@@ -84,16 +81,12 @@ impl Diff {
         const MAX_KEYS: usize = 3;
         let mut by_key: BTreeMap<&str, BTreeSet<HostId>> = BTreeMap::new();
         for group in &self.no_effect {
-            let mut previous_key = None;
-            for change in &group.changes {
-                // The changes are sorted by key, and the hosts need to be added only once for each.
-                let key = change.edit.key.as_str();
-                if previous_key != Some(key) && key != WHOLE_HOST {
-                    by_key.entry(key).or_default().extend(&group.hosts);
-                }
-                previous_key = Some(key);
+            // The changes are sorted by key, and the hosts need to be added only once for each.
+            for changes in group.changes.chunk_by(|a, b| a.edit.key == b.edit.key) {
+                by_key.entry(&changes[0].edit.key).or_default().extend(&group.hosts);
             }
         }
+        by_key.remove(WHOLE_HOST);
         let mut parts = Vec::new();
         for (key, hosts) in by_key.iter().take(MAX_KEYS) {
             let key = one_line(key);

@@ -13,14 +13,10 @@ use std::collections::BTreeMap;
 
 use hashbrown::{HashMap, HashSet};
 
-use super::doubts::{DoubtOfHosts, SharedDoubts};
+use super::doubts::SharedDoubts;
 use super::listing::Listing;
 use super::{Entry, Item, Outlook, Section, Weight};
-use crate::diff::Diff;
-use crate::diff::change::{Change, Effect};
-use crate::diff::edit::Kind;
-use crate::diff::gaps::Gap;
-use crate::diff::remainder::Remainder;
+use crate::diff::{Certainty, Change, Diff, Effect, Gap, Kind, Remainder};
 use crate::model::HostId;
 
 type Hosts<'d> = Cow<'d, [HostId]>;
@@ -80,8 +76,9 @@ pub(super) fn build(diff: &Diff, is_verbose: bool) -> Vec<Section<'_>> {
 /// Returns the outlook of each host, given all its changes.
 fn host_outlooks(diff: &Diff) -> Vec<Outlook> {
     let mut outlooks = Vec::with_capacity(diff.certainty.len());
-    for &is_certain in &diff.certainty {
-        outlooks.push(if is_certain == Some(true) { Outlook::Changes } else { Outlook::MayChange });
+    for &certainty in &diff.certainty {
+        let is_certain = certainty == Some(Certainty::Changes);
+        outlooks.push(if is_certain { Outlook::Changes } else { Outlook::MayChange });
     }
     // With these gaps, a key may have an effect that the catalogs do not show.
     let may_have_unseen_effects =
@@ -149,7 +146,7 @@ impl<'d> SectionBuilder<'d> {
         match own_outlook(change) {
             // A key or a class parameter does nothing by itself.
             Outlook::Changes => {
-                let is_input_of_catalog = self.diff.has_catalogs && !change.edit.is_of_resource();
+                let is_input_of_catalog = self.diff.has_catalogs && !change.edit.is_of_resource;
                 is_input_of_catalog || change.effect != Effect::Direct
             }
             // For a doubt in a stack, the question is whether the stack needs a plan.
@@ -181,9 +178,7 @@ impl<'d> SectionBuilder<'d> {
             // A group with all hosts of the section has the first one, so the others need no look.
             for &position in &groups_by_host[hosts[0] as usize] {
                 let group = &self.diff.groups[position];
-                let has_all_hosts =
-                    hosts.iter().all(|host| group.hosts.binary_search(host).is_ok());
-                if !has_all_hosts {
+                if !hosts.iter().all(|&host| group.has_host(host)) {
                     continue;
                 }
                 for entry in &mut *entries {
@@ -206,9 +201,8 @@ impl<'d> SectionBuilder<'d> {
         for (position, group) in diff.groups.iter().enumerate() {
             // Many keys may reach many hosts, so a run of keys looks for its sections only once.
             for run in group.changes.chunk_by(|a, b| have_same_sections(diff, a, b)) {
-                let Some(first) = run.first() else { continue };
                 let mut hosts = Cow::Borrowed(&group.hosts[..]);
-                let key = KeyInGroup { group: position, key: &first.edit.key };
+                let key = KeyInGroup { group: position, key: &run[0].edit.key };
                 if let Some(shown_hosts) = self.shown_as_cause.get(&key) {
                     hosts.to_mut().retain(|host| !shown_hosts.contains(host));
                 }
@@ -234,12 +228,12 @@ impl<'d> SectionBuilder<'d> {
 
     /// Moves each shared doubt to the section of exactly its hosts.
     fn add_shared_doubts(&mut self) {
-        for DoubtOfHosts { hosts, doubt } in std::mem::take(&mut self.doubts).into_list() {
+        for doubt in std::mem::take(&mut self.doubts).into_list() {
+            let hosts: Hosts<'_> = doubt.hosts.iter().copied().collect();
             // Stacks that change anyway need a plan, however the doubt turns out.
             let all_need_plans = self.diff.has_stacks
                 && hosts.iter().all(|&host| self.host_outlooks[host as usize] == Outlook::Changes);
             let outlook = if all_need_plans { Outlook::Changes } else { Outlook::MayChange };
-            let hosts = Cow::Owned(Vec::from_iter(hosts));
             self.section(SectionId { outlook, hosts }).doubts.push(doubt);
         }
     }
@@ -302,7 +296,7 @@ fn follows_remainders(section: &Section<'_>) -> bool {
 fn remainder_section<'d>(remainder: &'d Remainder, listing: &Listing<'_>) -> Section<'d> {
     let mut entry = Entry::default();
     for change in listing.of_remainder(remainder) {
-        if change.edit.is_of_resource() {
+        if change.edit.is_of_resource {
             entry.resources.push(Item::new(change));
         } else {
             entry.keys.push(Item::new(change));

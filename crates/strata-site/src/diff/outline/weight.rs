@@ -1,13 +1,11 @@
 //! [`Weight`]: how much a change matters to a reviewer. An outline shows the weightiest changes first.
 
 use super::{Entry, Section};
-use crate::diff::change::{Change, Effect};
-use crate::diff::edit::Kind;
-use crate::diff::fate::ResourceFate;
 use crate::diff::subject::{block_of_setting, type_of};
+use crate::diff::{Change, Effect, Kind, ResourceFate};
 
 /// How much a change matters to a reviewer. The most important weight is first, so it is the *minimum*.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Weight {
     /// A host or a lookup starts, stops or keeps failing.
     Failure,
@@ -41,7 +39,7 @@ impl Weight {
 
     /// Weighs a change whose edit says whether it is about a resource.
     pub(super) fn of(change: &Change) -> Self {
-        Self::as_resource(change, change.edit.is_of_resource())
+        Self::as_resource(change, change.edit.is_of_resource)
     }
 
     /// Weighs a change as one of a resource, or as one of a key.

@@ -13,6 +13,7 @@ use strata_value::{Key, Map, Origin, Value};
 
 use super::{ChangedFiles, WantedKeys, files};
 use crate::AnyFleet;
+use crate::diff::change::edit_without_values;
 use crate::diff::compare::keys_of_both;
 use crate::diff::hiding::{SharedInputs, moved_in_layers};
 use crate::diff::ledger::ListedHosts;
@@ -140,8 +141,7 @@ impl<'f> LayerComparison<'f> {
             tally.add(hosts, vec![Edit::of_failure(WHOLE_HOST, old, new)], None);
         }
         for &(host, kind) in self.one_sided {
-            let edit = Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing);
-            tally.add(&[host], vec![edit], None);
+            tally.add(&[host], vec![edit_without_values(WHOLE_HOST, kind)], None);
         }
         tally
     }
@@ -298,9 +298,5 @@ impl<'f> LayerComparison<'f> {
 /// Lists the wanted keys that change for some group of hosts, sorted and each once.
 fn wanted_names(changed_keys: &[Vec<Key>], is_wanted: WantedKeys<'_>) -> Vec<&'static str> {
     let names: BTreeSet<_> = changed_keys.iter().flatten().filter_map(|key| key.as_str()).collect();
-    let mut names = Vec::from_iter(names);
-    if let Some(is_wanted) = is_wanted {
-        names.retain(|name| is_wanted(name));
-    }
-    names
+    names.into_iter().filter(|name| is_wanted.is_none_or(|is_wanted| is_wanted(name))).collect()
 }

@@ -68,13 +68,10 @@ impl<'f> DataFiles<'f> {
 
 /// Adds a gap for each input that is the same on both sides only because git does not have it.
 pub fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<'_>) {
-    if !changes.has_working_tree {
+    if !changes.has_working_tree || changes.untracked.is_empty() {
         return;
     }
     let untracked: BTreeSet<_> = changes.untracked.iter().map(Path::new).collect();
-    if untracked.is_empty() {
-        return;
-    }
     for name in new.sources.names() {
         if let Some(around) = untracked_around(new.files.identity(&name).as_ref(), &untracked)
             && !(new.table.rules.is_installed)(&name, &*new.files)
