@@ -1,4 +1,6 @@
-//! Turns two values of an attribute into edits that hosts can share, and that show no secret.
+//! Compares one attribute of a resource, such as the `mode` of a file, for the kinds that have catalogs.
+//!
+//! The edits show no secret, and have as little context as possible, so that many hosts can share them.
 
 use strata_files::OldAndNew;
 use strata_value::{Key, Map, Step, Value};
@@ -11,12 +13,12 @@ use super::{Edit, Excerpt, Kind};
 use crate::model::State;
 use crate::model::marks::{hidden_if, redacted};
 
-/// How the values of a kind's catalogs become data for people.
+/// The functions that read the values of a kind's catalogs. Each kind has its own types and secrets.
 #[derive(Clone, Copy)]
 pub struct Forms {
     /// Whether any part of a value is a secret.
     pub has_secret: fn(&Value) -> bool,
-    /// Turns a value without secrets into the kinds that JSON has.
+    /// Turns a value without secrets into plain data, with only the types of JSON.
     pub plain: fn(&Value) -> Value,
 }
 
@@ -49,7 +51,7 @@ pub fn edits(
     };
     let (Some(old), Some(new)) = (&shown.old, &shown.new) else { return single_edit(shown) };
     if old == new {
-        // Only opaque parts differ.
+        // The values differ only in parts that Strata cannot compute, so there is nothing to show.
         return single_edit(OldAndNew { old: None, new: None });
     }
     if let (Some(old), Some(new)) = (old.as_str(), new.as_str())
@@ -107,6 +109,7 @@ pub fn of_new(resource: &str, attributes: &Map, forms: Forms) -> Edit {
     Edit { declared, ..edit_without_values(resource, Kind::Added) }
 }
 
+/// Returns the edit between two texts without secrets, which it compares line by line.
 pub fn of_lines(resource: &str, texts: OldAndNew<&str>) -> Edit {
     of_excerpt(resource, Excerpt::of_strings(texts))
 }

@@ -17,7 +17,6 @@ use crate::secrets::content;
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Change {
-    /// The difference.
     pub edit: Edit,
     /// Where the old value is written, for any of the hosts.
     pub old_locations: BTreeSet<Location>,
@@ -31,7 +30,7 @@ pub struct Change {
     pub templates: BTreeSet<String>,
     /// For Ansible, the plays and roles through which the change reaches any of its hosts.
     pub scopes: BTreeSet<String>,
-    /// For Ansible, whether only a run can tell if its task runs. The edit itself is certain.
+    /// For Ansible, whether its task has a condition that only a run can decide. The edit itself is certain.
     pub is_conditional: bool,
     /// The cause of the edit's doubt, if a fetch would remove it.
     pub missing_input: Option<MissingInput>,
@@ -43,11 +42,11 @@ pub struct Change {
     pub doubt_source: DoubtSource,
     /// If the doubt is a new error, how likely that is.
     pub risk: Risk,
-    /// Whether a new error breaks a host even if other samples had it before.
+    /// Whether a new error counts even if another sample had the same error before the change.
     pub is_regression: bool,
-    /// Whether its resource is of a defined type whose own resources are known. Their changes say more.
+    /// Whether its resource is of a defined type, and the diff also has the resources inside that type.
     pub is_of_container: bool,
-    /// Whether its resource leaves the catalog, where its only job was to remove something.
+    /// Whether its resource leaves the catalog, and had `ensure => absent` or the like.
     pub was_absent: bool,
 }
 
@@ -67,9 +66,11 @@ pub enum DoubtSource {
 }
 
 /// How likely it is that a doubt makes a host fail. The least likely is first.
+///
+/// The *gate* is a diff that fails only for new errors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Risk {
-    /// The doubt is no new error.
+    /// The doubt is not about a new error.
     None,
     /// Unseen code or an opaque value may prevent the error. It passes the gate.
     MayFail,
@@ -166,7 +167,7 @@ impl Change {
         Self::located(compare_blocks(key, marked.as_ref()), OldAndNew::same(sources))
     }
 
-    /// Compares only some paths into a value. Returns `None` if all of it is wanted.
+    /// Compares a value only at some paths. Returns `None` if the paths select the whole value.
     pub fn between_paths(
         key: &str,
         paths: DiffPaths<'_>,

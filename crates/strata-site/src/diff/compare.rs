@@ -40,7 +40,7 @@ pub(crate) fn compare_at(key: &str, steps: &[WrittenStep], states: OldAndNew<&St
         None => Ok(None),
     });
     let has_error = states.old.error().is_some() || states.new.error().is_some();
-    // If several members fit, all differences of the key may matter.
+    // A step that fits several members is an error of `follow`. Any difference of the key may matter then.
     let (Ok(old), Ok(new), false) = (found.old, found.new, has_error) else {
         return compare(key, states);
     };
@@ -63,7 +63,7 @@ pub(crate) fn compare_at(key: &str, steps: &[WrittenStep], states: OldAndNew<&St
     let mut finder = EditFinder { key, maps_in_lists: MapsInLists::Data, edits: Vec::new() };
     finder.compare_values(&format!("{key}.{path}"), parts.old, parts.new);
     finder.note_steps(path, whole);
-    // A position may hold another member on each side.
+    // Steps by position may lead to another member on each side, so the path must not name those members.
     if !steps.iter().any(|step| matches!(step, WrittenStep::Member(_) | WrittenStep::Having(..))) {
         for edit in &mut finder.edits {
             let inner_steps = edit.steps().len() - path.len();

@@ -22,7 +22,6 @@ pub struct Edit {
     pub key: String,
     /// The root key and the steps into its value, such as `users.alice.shell`.
     pub path: String,
-    /// The kind of difference.
     pub kind: Kind,
     /// The old value at the path, or the member that a list loses.
     pub old: State,
@@ -45,7 +44,7 @@ pub struct Edit {
     pub fate: Option<ResourceFate>,
     /// Whether the key is a resource rather than a root key.
     pub is_of_resource: bool,
-    /// Whether the key is no path into data, but a name such as that of a file.
+    /// Whether the key is the name of a file or the like, so that its dots do not separate steps.
     pub is_of_file: bool,
     /// For a new resource, its attributes.
     pub declared: Declared,
@@ -142,8 +141,9 @@ impl Edit {
         self.is_of_resource
     }
 
-    /// Whether a whole resource is gone from a catalog or a bundle, as opposed to an attribute, an
-    /// output or a host. That by itself removes nothing from a host. The key must not be one of data.
+    /// Whether a whole resource leaves a catalog or a bundle. That by itself removes nothing from a host.
+    ///
+    /// The caller must know that the key is not a root key of the data.
     pub fn drops_resource(&self) -> bool {
         self.kind == Kind::Removed
             && self.path == self.key
@@ -151,7 +151,7 @@ impl Edit {
             && !self.key.starts_with("output.")
     }
 
-    /// Sets the values to the changed lines of the excerpt.
+    /// Sets the values to the changed lines of the excerpt, if the edit [is one](Self::is_excerpt).
     pub fn take_lines(&mut self) {
         if self.is_excerpt {
             let OldAndNew { old: lost, new: gained } = self.excerpt.texts();

@@ -2,12 +2,15 @@
 
 use super::{Change, Diff};
 
-/// What a run does to an object whose address is new or gone. All but a purge and a prune are actions of Terraform.
+/// What a run does to the real object of a resource, such as a file or a bucket.
+///
+/// A *purge* is a directory's removal of the files that no resource manages. A *prune* undoes what Strata once
+/// applied to a host. The other variants are actions of Terraform.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ResourceFate {
-    /// It is destroyed.
+    /// Terraform destroys it.
     Destroyed,
-    /// The directory with this id deletes the file.
+    /// The purge of the directory with this id deletes the file.
     Purged(String),
     /// It stays on the host until a prune undoes it.
     Pruned,

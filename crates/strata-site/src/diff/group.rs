@@ -87,7 +87,7 @@ impl GroupCollector {
     }
 }
 
-/// Groups the changes of resources. Certain changes and doubtful ones get separate groups.
+/// Groups the changes of resources by their hosts. Certain changes and doubtful ones get separate groups.
 ///
 /// Hosts that start or stop failing come first. With the `names` of the hosts, it also joins the
 /// edits that differ only by host.

@@ -1,7 +1,6 @@
-//! Finds what a diff must hide beyond the secrets that are marked on its sides.
+//! Finds the plain values that a diff must hide because the same change turns them into secrets.
 //!
-//! That is the values that code uses as secrets. Catalogs show those most exactly. But a host may not compile, or be
-//! left out, so the code is also searched without a host. And it is the plain values that a change moves while it makes them secret:
+//! A commit may rename a key and encrypt its value at once. The removed line would then give the secret away:
 //!
 //! ```diff
 //! -licence: orchid-one
@@ -10,11 +9,11 @@
 //! +ntp::server: pool.example.com
 //! ```
 //!
-//! Nothing ties `licence` to `agent::licence`, and a diff has no key to look inside. But a ciphertext has arrived in
-//! a place where nothing was before. So each string that has vanished may be its plain text. The value of `ntp` has not
-//! vanished, so it stays visible. If a secret arrives in plain text, only the equal values are hidden.
+//! Nothing ties `licence` to `agent::licence`, and a diff cannot decrypt. But a ciphertext has arrived in a new
+//! *place*, which is a key with the path into its value. So each string that has vanished may be its plain text, and
+//! is hidden. The value of `ntp` has only moved, so it stays visible.
 //!
-//! This reads the files rather than the results, because the ciphertext may go to other hosts, or to none.
+//! This reads the data files rather than the hosts' values, because the ciphertext may go to other hosts, or to none.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -28,7 +27,7 @@ use crate::model::SecretInputs;
 use crate::secrets::content::ENCRYPTED;
 use crate::secrets::{place_of, scalar_text};
 
-/// Collects the secret inputs of the catalogs from all threads.
+/// Collects, from all threads, the values that the code of the catalogs uses as secrets.
 #[derive(Default)]
 pub struct SharedInputs(Mutex<SecretInputs>);
 
@@ -68,6 +67,7 @@ pub fn moved_in_layers(fleets: OldAndNew<&LayeredFleet>) -> SecretInputs {
     moved(&files, |value| fleets.new.as_data(value), |side, key| fleets[side].is_secret_key(key))
 }
 
+/// Finds such values in some files. `is_secret` says whether a root key is declared as a secret on one side.
 pub fn moved(
     files: &FilePairs<'_>,
     as_data: impl Fn(&Value) -> Value,
@@ -102,9 +102,9 @@ fn plain_texts<'l>(
         before.add(leaf);
     }
 
-    // The leaves that have arrived, by their kinds.
     let mut encrypted = LeafIndex::default();
     let mut plain = LeafIndex::default();
+    // The texts that have moved, unencrypted or not, to a key that is declared as a secret.
     let mut declared = LeafIndex::default();
     let mut has_new_ciphertext = false;
     for leaf in arrived {
@@ -121,10 +121,11 @@ fn plain_texts<'l>(
 
     let mut found = Vec::new();
     for leaf in gone {
+        let is_encrypted_in_place = encrypted.has_place(leaf);
         let has_vanished = !plain.has_place(leaf) && !plain.has_text(leaf);
         let may_be_port = leaf.text.parse::<u16>().is_ok();
-        let is_suspect = declared.has_text(leaf) || has_new_ciphertext && has_vanished;
-        if !leaf.is_encrypted() && (encrypted.has_place(leaf) || is_suspect && !may_be_port) {
+        let may_have_moved = declared.has_text(leaf) || (has_new_ciphertext && has_vanished);
+        if !leaf.is_encrypted() && (is_encrypted_in_place || (may_have_moved && !may_be_port)) {
             found.push(leaf);
         }
     }
@@ -150,6 +151,7 @@ fn leaves_only_in(file: &Map, other: &Map, as_data: impl Fn(&Value) -> Value) ->
     found
 }
 
+/// Lists the strings and numbers in the value of a root key.
 fn leaves(key: Key, value: &Value) -> Vec<Leaf> {
     let name = key.to_string();
     let mut leaves = Vec::new();

@@ -1,4 +1,4 @@
-//! Compares plain maps, such as the resources of bundles.
+//! Makes a [`Diff`] from an old and a new map for each host. `strata bundle diff` compares bundles this way.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -15,8 +15,8 @@ use crate::secrets::{content, with_copies_marked};
 impl Diff {
     /// Compares one map per host and side, such as the resources of a bundle. Marked values are secret.
     ///
-    /// `read` returns a host's old and new map with a digest of all that it stands for, or `None` where the host does
-    /// not exist. If the digests differ and the maps do not, the host is a [gap](super::Gap::OTHER_HOST).
+    /// For each side, `read` returns a host's map and a digest of its whole bundle, or `None` if that side lacks the
+    /// host. If the digests differ and the maps do not, the host is a [gap](super::Gap::OTHER_HOST).
     pub fn of_maps<D: PartialEq, E: Send>(
         names: &[&str],
         read: impl Fn(HostId) -> Result<OldAndNew<Option<(Map, D)>>, E> + Sync,

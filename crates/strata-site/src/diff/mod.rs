@@ -94,15 +94,15 @@ pub struct Diff {
     pub unknown: BTreeSet<String>,
     /// The other things that may change hosts, but were not compared.
     pub gaps: Gaps,
-    /// The files that differ between two revisions, but that no host reads.
+    /// The changed files that are data or code of this site, but that no host reads.
     pub unread: BTreeSet<String>,
-    /// The changed files that nothing has read or named as a gap, by their paths from the top of the repository.
+    /// The changed files that Strata has neither read nor named as a gap, by their paths from the top of the repository.
     ///
     /// It leaves out the [incidental](FileClass::Incidental) ones.
     pub not_read: BTreeSet<String>,
-    /// The files in `unread` that no level can name. They are among those not read, unless another site has them.
+    /// The files in `unread` whose names fit no level of the hierarchy. They may belong to another site.
     pub strays: BTreeSet<String>,
-    /// The files in `not_read` that may reach a host all the same. They rule out an all-clear.
+    /// The files in `not_read` that look like data of a host. With any of them, the verdict is not [`Verdict::Clear`].
     pub unread_data: BTreeSet<String>,
     /// The parts of the change that no host shows.
     pub remainders: Vec<Remainder>,

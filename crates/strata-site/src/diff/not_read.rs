@@ -1,27 +1,33 @@
-//! The changed files that no site has read, and the one table that says which of those matter.
+//! Guesses from its path whether a changed file matters, when no site has read the file.
+//!
+//! `deploy/values.yaml` looks like data, so a diff that has not read it cannot say that nothing changes. `src/main.go`
+//! is only named in a note, and `README.md` not at all.
 
 use std::collections::BTreeSet;
 
 use strata_diagnostics::one_line;
 
+use super::gaps::and_more;
 use super::{Diff, is_document};
 
-// Each row of the table is a list of words.
+// Each of these tables is a list of words, with spaces between them.
+
+/// The extensions of data files.
 const DATA: &str = "cfg conf csv cue env eyaml hcl hocon ini json json5 jsonc jsonnet libsonnet \
     nomad properties sls tf tfvars tofu toml xml yaml yml";
-/// Only Terraform, Terragrunt and Hiera have these.
+/// The extensions that only Terraform, Terragrunt and Hiera use.
 const ALWAYS_INPUT: &str = "eyaml hcl tf tfvars tofu";
-/// These may follow the extension of data, as in `values.yaml.j2`.
+/// The extensions that may follow one of data, as in `values.yaml.j2`.
 const TEMPLATES: &str = "enc epp erb gotmpl in j2 jinja jinja2 template tftpl tmpl tpl";
-/// Ansible takes any file in these for data.
+/// The directories in which Ansible reads files without an extension as data.
 const DATA_DIRECTORIES: &str = "group_vars host_vars inventories inventory";
-/// node-config runs these for their settings, if they are in a directory `config`.
+/// The extensions of the scripts that node-config runs for their settings, in a directory `config`.
 const SCRIPTS: &str = "cjs coffee js mjs ts";
 const PROSE_AND_PICTURES: &str =
     "adoc drawio excalidraw gif ico jpeg jpg markdown md mdx pdf png rst svg webp";
 const TESTS_AND_DOCUMENTATION: &str = "__tests__ doc docs documentation e2e example examples \
     fixtures molecule sample samples spec test testdata tests";
-/// In one of these, `test` is the name of an environment.
+/// The directories below which `test` is the name of an environment, as in `envs/test`.
 const ENVIRONMENTS: &str =
     "clusters config env environments envs inventories inventory overlays stages";
 const OF_PACKAGES_AND_TOOLS: &str = "Cargo.toml biome.json book.toml codecov.yml composer.json \
@@ -30,7 +36,7 @@ const OF_PACKAGES_AND_TOOLS: &str = "Cargo.toml biome.json book.toml codecov.yml
     renovate.json renovate.json5 requirements.yaml requirements.yml ruff.toml setup.cfg \
     strata.toml tox.ini tsconfig.json";
 
-/// A line names this many files, or more if they are data.
+/// The note names this many files. If more are data, it names those, up to [`MAX_NAMED`].
 const MIN_NAMED: usize = 5;
 const MAX_NAMED: usize = 20;
 
@@ -59,7 +65,7 @@ impl FileClass {
             return Self::Incidental;
         }
 
-        let is_template = has(TEMPLATES, &last) && extensions.any(|it| has(DATA, it));
+        let is_template = has(TEMPLATES, &last) && extensions.any(|inner| has(DATA, inner));
         let is_of_ansible =
             last.is_empty() && path.split('/').any(|name| has(DATA_DIRECTORIES, name));
         let is_script = has(SCRIPTS, &last) && directory.rsplit('/').next() == Some("config");
@@ -71,7 +77,7 @@ impl FileClass {
         }
     }
 
-    /// Whether the path of a data file says that it configures hosts, wherever it is and whatever it has.
+    /// Whether the path of a data file alone shows that it configures hosts, as `.tfvars` or `group_vars/` does.
     pub fn is_always_input(path: &str) -> bool {
         let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
         name.split('.').skip(1).any(|extension| has(ALWAYS_INPUT, extension))
@@ -92,21 +98,21 @@ impl FileClass {
     }
 }
 
-fn has(row: &str, word: &str) -> bool {
-    row.split(' ').any(|it| it == word)
+fn has(table: &str, word: &str) -> bool {
+    table.split(' ').any(|listed| listed == word)
 }
 
 impl Diff {
-    /// Names the files that were [not read](Self::not_read) in one line. Data leads it.
+    /// Writes the note that names the files that were [not read](Self::not_read), data first. `is_whole` names all.
     pub fn not_read_in_words(&self, is_whole: bool) -> Option<String> {
-        let all: BTreeSet<_> = self.not_read.iter().map(|it| (FileClass::of(it), it)).collect();
-        all.first()?;
+        if self.not_read.is_empty() {
+            return None;
+        }
+        let all: BTreeSet<_> =
+            self.not_read.iter().map(|path| (FileClass::of(path), path)).collect();
         let data = all.iter().filter(|(class, _)| *class == FileClass::Data).count();
         let shown = if is_whole { all.len() } else { data.clamp(MIN_NAMED, MAX_NAMED) };
         let names: Vec<_> = all.iter().take(shown).map(|(_, path)| one_line(path)).collect();
-        Some(match all.len() - names.len() {
-            0 => format!("not read  {}", names.join(", ")),
-            more => format!("not read  {} and {more} more", names.join(", ")),
-        })
+        Some(format!("not read  {}{}", names.join(", "), and_more(all.len() - names.len())))
     }
 }

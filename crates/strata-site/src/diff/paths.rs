@@ -1,4 +1,4 @@
-//! [`DiffPaths`]: limits a diff to the values at some paths.
+//! [`DiffPaths`]: limits a diff to some paths into the values, such as `users.alice.shell`, if the user asks for those.
 
 use strata_files::OldAndNew;
 use strata_value::written_path::{WrittenPath, WrittenStep};
@@ -19,7 +19,7 @@ impl<'p> DiffPaths<'p> {
         Self(paths)
     }
 
-    /// Whether it leaves nothing out.
+    /// Whether there are no paths, so that whole values are compared.
     pub const fn is_empty(self) -> bool {
         self.0.is_empty()
     }
@@ -44,9 +44,9 @@ impl<'p> DiffPaths<'p> {
         edits
     }
 
-    /// Whether an edit may concern a path, as far as the keys on the way tell.
+    /// Whether an edit of a Terraform block may be at, above or below one of the paths.
     ///
-    /// This is for the blocks of Terraform, whose paths leave out the position of a single nested block.
+    /// It compares only names, since a path may omit the position of a nested block: `disk.size` matches `disk.0.size`.
     pub fn may_include(self, edit: &Edit) -> bool {
         let Some(all) = self.inside(&edit.key) else { return true };
         let is_name = |text: &&str| text.parse::<usize>().is_err();

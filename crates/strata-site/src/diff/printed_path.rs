@@ -11,9 +11,9 @@ use super::{Edit, WHOLE_HOST};
 /// The name to show for a member of a list, instead of its position in the path of an edit.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct MemberName {
-    /// The number of steps in the path after that position.
+    /// The number of steps in the path after that position. It is 2 for the `3` in `apps.3.ports.443`.
     pub steps_below: usize,
-    /// The key that has the name.
+    /// The key of the member that holds its name, such as `name`.
     pub key: Key,
     /// The name or label. It is null for the only block of its type, which needs none.
     pub name: Value,
@@ -47,7 +47,7 @@ pub(crate) enum Members {
 }
 
 impl Edit {
-    /// Writes the whole path as a diff shows it, such as `env[LOG_LEVEL].value`.
+    /// Writes the whole path, such as `env[LOG_LEVEL].value`. `has_addresses` is for keys such as `var.size`.
     pub fn printed_path(&self, has_addresses: bool) -> String {
         self.printed_key(has_addresses) + &self.printed_steps(Members::ByName).concat()
     }
@@ -85,6 +85,7 @@ impl Edit {
     }
 }
 
+/// Writes one step, with quotes or brackets if it would read as something else: `.'443'` or `["7.4"]`.
 fn printed_step(step: &str, typed: Option<&TypedKey>) -> String {
     let is_quoted = step.starts_with(['\'', '"']);
     match typed {

@@ -1,4 +1,4 @@
-//! [`Progress`]: how far a comparison of catalogs has come.
+//! [`Progress`]: how far a comparison of catalogs has come, so that the command can show it while it waits.
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
@@ -10,7 +10,7 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Returns the numbers of finished hosts and of all hosts so far, unless none is left.
+    /// Returns the numbers of finished and of planned hosts, or `None` if all are finished.
     pub fn hosts(&self) -> Option<(usize, usize)> {
         let finished = self.finished.load(Relaxed);
         let planned = self.planned.load(Relaxed);

@@ -1,4 +1,6 @@
-//! Finds the directory whose `purge` deletes a file that leaves the configuration.
+//! Finds out whether a file that leaves the configuration is deleted from its host.
+//!
+//! Usually such a file stays. But a directory with `purge` deletes each file in it that no resource manages.
 
 use std::path::Path;
 
@@ -6,7 +8,7 @@ use hashbrown::HashMap;
 
 use super::ResourceFate;
 
-/// The paths that a new catalog manages, each with its purge.
+/// The paths that the new catalog manages. Each has a [`Purge`] if it is a directory that purges.
 #[derive(Default)]
 pub struct ManagedPaths<'c>(HashMap<&'c Path, Option<Purge>>);
 
@@ -22,14 +24,13 @@ impl<'c> ManagedPaths<'c> {
         self.0.insert(Path::new(path), purge);
     }
 
-    /// Says whether a purge deletes a file. The nearest managed path decides, since a purge enters no other.
+    /// Says whether a purge deletes a file. The nearest managed path decides, since a purge skips managed paths.
     pub fn fate_of(&self, file: &str) -> Option<ResourceFate> {
-        let (distance, nearest) = Path::new(file)
-            .ancestors()
-            .enumerate()
-            .find_map(|(distance, path)| Some((distance, self.0.get(path)?)))?;
-        let purge =
-            nearest.as_ref().filter(|purge| distance == 1 || distance > 1 && purge.is_recursive)?;
-        Some(ResourceFate::Purged(purge.id.clone()))
+        let mut ancestors = Path::new(file).ancestors().enumerate();
+        let (levels_up, nearest) =
+            ancestors.find_map(|(levels_up, path)| Some((levels_up, self.0.get(path)?)))?;
+        let purge = nearest.as_ref()?;
+        let reaches_file = levels_up == 1 || (levels_up > 1 && purge.is_recursive);
+        reaches_file.then(|| ResourceFate::Purged(purge.id.clone()))
     }
 }

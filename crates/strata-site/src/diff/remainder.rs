@@ -1,6 +1,7 @@
 //! [`Remainder`]: a part of a change that none of the compared hosts shows.
 //!
-//! For example, a change edits a branch of code for Ubuntu, and all samples run Debian.
+//! For example, a change edits a branch of code for Ubuntu, and all samples run Debian. A *trial* then
+//! compares one more made-up host, which runs Ubuntu. If no trial reaches the lines, the diff quotes them.
 
 use super::{Change, Edit, Kind};
 use crate::model::{HostId, State};
@@ -8,7 +9,6 @@ use crate::model::{HostId, State};
 /// Some changes that belong to no host of a diff.
 #[derive(Debug)]
 pub struct Remainder {
-    /// Where they come from.
     pub kind: RemainderKind,
     /// The host that shows the changes, or the changed code and the way to it. It may be empty.
     pub subject: String,
@@ -21,7 +21,7 @@ pub struct Remainder {
 /// The kinds of [`Remainder`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RemainderKind {
-    /// A further typical host shows the changes. The string says how it differs, as in "on Ubuntu 24.04".
+    /// A trial shows the changes. The string says how its host differs, as in "on Ubuntu 24.04".
     Trial(String),
     /// No sample runs these lines.
     Unreached,
@@ -32,7 +32,7 @@ pub enum RemainderKind {
 }
 
 impl Remainder {
-    /// The start of its heading.
+    /// Returns the start of its heading.
     pub fn title(&self) -> &str {
         match &self.kind {
             RemainderKind::Trial(title) => title,

@@ -54,7 +54,7 @@ impl Edit {
         self.key == WHOLE_HOST && self.is_one_sided()
     }
 
-    /// Whether it is about a variable of a stack, or the inputs of a unit whose module was not read.
+    /// Whether it is about a variable of a stack, or the inputs of a Terragrunt unit whose module was not read.
     pub(crate) fn is_of_input(&self) -> bool {
         self.key == "inputs" || self.key.starts_with("var.")
     }

@@ -1,4 +1,4 @@
-//! Reads a text without its comments, to tell whether a change matters.
+//! Reads a text without its `#` comments. A diff uses that to see whether a file changes only in comments.
 
 /// Lists the lines that are neither empty nor only a comment.
 pub fn uncommented_lines(text: &str) -> impl Iterator<Item = &str> {

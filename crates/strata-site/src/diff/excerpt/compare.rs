@@ -143,7 +143,9 @@ impl<'c> LineDiff<'c> {
     }
 }
 
-/// The lines that no later one so far has closed, by their indentation.
+/// Tracks the lines that enclose the current one, going by indentation. In YAML, those are its parent keys.
+///
+/// They are not shown, but a line such as `passwords:` tells that the lines below it are secrets.
 #[derive(Default)]
 struct OpenBlocks<'t> {
     openers: Vec<&'t str>,
@@ -151,12 +153,12 @@ struct OpenBlocks<'t> {
 }
 
 impl<'t> OpenBlocks<'t> {
-    /// Reads on to the end of `lines`, which start at the top of the text.
+    /// Returns the last of `lines` and the lines that enclose it. Each call must pass a longer start of the same text.
     fn above(&mut self, lines: &[TextLine<'t>]) -> Vec<String> {
         // An element of a YAML list may have the indentation of its key.
         let indentation = |line: &str| line.len() - line.trim_start_matches([' ', '\t', '-']).len();
-        for line in lines.iter().skip(self.lines_read).filter(|line| !line.shown.trim().is_empty())
-        {
+        let unread = lines.iter().skip(self.lines_read);
+        for line in unread.filter(|line| !line.shown.trim().is_empty()) {
             self.openers.retain(|opener| indentation(opener) < indentation(line.shown));
             self.openers.push(line.shown);
         }

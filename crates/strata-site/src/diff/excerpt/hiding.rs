@@ -33,7 +33,9 @@ impl Excerpt {
         }
     }
 
-    /// Hides each line from its first secret on. That is one that the judge finds, or that `known_start` locates.
+    /// Hides each line from its first secret on: `password = abc` becomes `password = (sensitive)`.
+    ///
+    /// `known_start` finds the known secrets. `judge` guesses others, and must see the lines in their order.
     pub(crate) fn cut(
         &mut self,
         judge: Option<&LineJudge<'_>>,

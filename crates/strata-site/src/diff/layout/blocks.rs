@@ -51,7 +51,7 @@ pub(super) fn build_trees(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree>
         return vec![Tree { heading: Block::default(), nodes: names::name_nodes(diff, options) }];
     }
     let mut outline = diff.outline(options.is_whole());
-    // Add the keys that change no resource. Two hosts differ in a key whatever its effect is.
+    // Usually only a note names the keys that change no resource. Between two hosts, they are differences too.
     if options.is_whole() || options.are_peers || outline.sections.is_empty() {
         outline.sections.append(&mut outline.idle_keys);
     }

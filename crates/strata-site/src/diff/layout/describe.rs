@@ -30,7 +30,7 @@ impl LayoutOptions<'_> {
         };
         let mut node = Node::unnamed(kind, self.sign(change), detail);
         node.weight = Weight::as_resource(change, self.is_resource(edit));
-        // Neither of two peers turns into the other, so nothing is removed.
+        // If two hosts are compared, neither turns into the other, so nothing is removed.
         if self.are_peers
             && matches!(node.weight, Weight::Removal | Weight::Unmanaged | Weight::AbsentAddition)
         {

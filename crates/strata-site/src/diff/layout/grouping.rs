@@ -1,4 +1,4 @@
-//! Groups items by a key, and resources by their type or module.
+//! Groups items by a key, and resources by their type or module, for the other files of the layout.
 
 use std::cmp::Reverse;
 use std::hash::Hash;

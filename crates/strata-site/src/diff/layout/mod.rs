@@ -58,7 +58,6 @@ pub use shorten::shortened_pair;
 /// The settings of a [`Layout`]: what the diff compares, and how much of it to show.
 #[derive(Clone, Copy)]
 pub struct LayoutOptions<'o> {
-    /// The kind of keys that the diff has.
     pub compared: Compared,
     /// The names of the two sides, if they are one pair rather than many hosts.
     pub pair: Option<OldAndNew<&'o str>>,
@@ -151,7 +150,6 @@ pub struct Line {
 pub struct Piece {
     /// The kind of text, which decides how it is drawn.
     pub style: Style,
-    /// The text to draw.
     pub text: String,
 }
 

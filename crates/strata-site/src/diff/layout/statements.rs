@@ -71,7 +71,7 @@ fn new_or_retired_host(
     }
 }
 
-/// Lists the variables of a new stack. Its own file has those that tell it from the others, so they come first.
+/// Lists the variables of a new stack. The ones from a `terragrunt.hcl` set it apart from others, so they come first.
 pub(super) fn inputs_of_new_stack(
     mut variables: Vec<Item<'_>>,
     options: &LayoutOptions<'_>,
@@ -155,7 +155,7 @@ pub(super) fn shared_doubt(doubt: &SharedDoubt<'_>, options: &LayoutOptions<'_>)
     if let Some(change) = doubt.vague.first() {
         node.place = options.place(change);
     }
-    // Listed changes may have their reason here. All shared doubts get the same cause, so a cut keeps at least one.
+    // The changes with `?` need their reason. All shared doubts get the same cause, so a cut keeps at least one.
     node.cause = Some(String::new());
     node
 }

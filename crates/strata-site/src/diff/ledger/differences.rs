@@ -7,7 +7,7 @@ use strata_files::OldAndNew;
 use crate::diff::{Change, Gaps, Group, Remainder};
 use crate::model::{HostId, SecretInputs};
 
-/// The differences that a comparison has found. Only its [`Ledger`](super::Ledger) can tell whether they are all.
+/// The differences that a comparison has found. Only its [`Ledger`](super::Ledger) knows whether any may be missing.
 ///
 /// A field without a comment becomes the field of the same name in the [`Diff`](crate::diff::Diff).
 #[derive(Debug, Default)]

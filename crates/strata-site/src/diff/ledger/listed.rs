@@ -1,4 +1,7 @@
-//! Accounts for the hosts that each revision describes itself, in `strata-hosts.yaml` or in saved facts.
+//! Tracks the *listed* hosts: those whose facts are in the repository, so that a change can edit, add or remove them.
+//!
+//! The facts come from a list in `strata-hosts.yaml`, which has only a few of them, or from files of *saved facts*,
+//! which are complete. A diff shows changed facts under the key `facts`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,19 +22,19 @@ pub(crate) const FACTS: &str = "facts";
 pub struct ListedHosts {
     /// The facts to show for each host. A side has `None` if it lacks the host.
     facts: BTreeMap<HostId, OldAndNew<Option<Map>>>,
-    /// The hosts whose saved facts differ, also in those that are not shown.
+    /// The hosts whose saved facts differ, even if the facts to show are equal.
     with_other_saved_facts: BTreeSet<HostId>,
 }
 
 impl Ledger<'_> {
     /// Says that a host is from a list, and which facts each side lists for it.
     ///
-    /// If a side has `None`, the host is new or retired. A listed host never becomes so in any other way.
+    /// A listed host is new or retired exactly if a side has `None`.
     pub fn set_listed_facts(&mut self, host: HostId, facts: OldAndNew<Option<Map>>) {
         self.listed.facts.insert(host, facts);
     }
 
-    /// Says that the saved facts of a host differ. `shown` are those that choose its layers.
+    /// Says that the saved facts of a host differ. `shown` has only the facts that choose its layers.
     pub fn set_saved_facts(&mut self, host: HostId, shown: OldAndNew<Option<Map>>) {
         self.set_listed_facts(host, shown);
         self.listed.with_other_saved_facts.insert(host);
@@ -53,7 +56,7 @@ impl ListedHosts {
             || self.facts.get(&host).is_some_and(|facts| facts.old != facts.new)
     }
 
-    /// Lists the differing hosts that may change whatever their catalogs show. A list has only some of their facts.
+    /// Lists the hosts whose entries in the list differ. Their other facts are unknown, so they always may change.
     pub(crate) fn in_doubt(&self) -> impl Iterator<Item = HostId> {
         self.differing().filter(|host| !self.with_other_saved_facts.contains(host))
     }
@@ -72,13 +75,13 @@ impl ListedHosts {
         }
     }
 
-    /// Adds the changed facts to the changes of keys. So a changed list is never an empty diff.
+    /// Adds the changed facts to the changes of `keys`, so that a changed list never gives an empty diff.
     ///
-    /// It also adds each new or retired host for which the comparison of `resources` has not said so.
+    /// It also adds a change for each new or retired host, unless `resources` has one.
     pub(super) fn add_changes(&self, keys: &mut Vec<Group>, resources: &[Group]) {
         let mut tally = Tally::default();
         for host in self.differing() {
-            // Saved facts are complete, so they only explain a change.
+            // Saved facts are complete, so a host without any other change really stays as it is.
             let is_idle = self.with_other_saved_facts.contains(&host)
                 && !keys.iter().chain(resources).any(|group| group.has_host(host));
             let edits = match &self.facts[&host] {

@@ -55,7 +55,7 @@ pub struct Ledger<'l> {
     /// The parts of values that the comparison is about.
     pub value_paths: DiffPaths<'l>,
     pub listed: ListedHosts,
-    /// See [`Self::for_gate`].
+    /// Whether the diff is a check for new errors. See [`Self::for_gate`].
     pub is_gate: bool,
     pub progress: Option<&'l Progress>,
 }
@@ -310,7 +310,7 @@ pub fn from_root<'p>(path: &'p str, changes: &Changes) -> &'p Path {
     path.strip_prefix(&changes.root).unwrap_or(path)
 }
 
-/// Whether a file has the name of a repository's own documents, such as `README.md` or `LICENSE`.
+/// Whether a file is one of a repository's usual documents, such as `README.md` or `LICENSE`.
 ///
 /// Such a file is [no input](Evidence::NoInput), unless something ships its whole directory.
 pub fn is_document(path: &Path) -> bool {

@@ -72,6 +72,7 @@ impl Ledger<'_> {
         diff
     }
 
+    /// Lists the hosts for [`Diff::not_compiled`].
     fn not_compiled(&self) -> Vec<HostId> {
         let mut hosts = Vec::new();
         for (id, host) in (0..).zip(&self.hosts) {

@@ -35,9 +35,8 @@ pub struct Outline<'d> {
 /// The changes that reach the same hosts, with the same outlook.
 #[derive(Debug)]
 pub struct Section<'d> {
-    /// The outlook of the hosts.
     pub outlook: Outlook,
-    /// Is set if the changes belong to no compared host, as in code that no sample runs. The hosts are then their readers.
+    /// The remainder, if no compared host shows the changes. `hosts` then has the samples that read the changed text.
     pub remainder: Option<&'d Remainder>,
     /// The hosts, in ascending order.
     pub hosts: Cow<'d, [HostId]>,
@@ -76,7 +75,6 @@ pub struct Entry<'d> {
 /// One change in an entry.
 #[derive(Clone, Copy, Debug)]
 pub struct Item<'d> {
-    /// The change.
     pub change: &'d Change,
     /// Whether a [`SharedDoubt`] gives the reason for its doubt.
     shares_doubt: bool,

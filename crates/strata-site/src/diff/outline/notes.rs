@@ -13,7 +13,6 @@ const MAX_LINES: usize = 5;
 /// A remark on a whole diff.
 #[derive(Clone, Debug)]
 pub struct Note {
-    /// How much it matters.
     pub topic: Topic,
     /// One sentence.
     pub text: String,
@@ -68,7 +67,7 @@ impl Diff {
             let text = format!("{keys} may change for {samples}, depending on unknown variables");
             notes.push(Note::new(Topic::Omission, text));
         }
-        // A repair has no key to name, and the headline has it.
+        // A host that stops failing has no key to name, and the headline already mentions it.
         let mut idle = self.no_effect.iter().flat_map(|group| &group.changes);
         if idle.any(|change| change.edit.key != WHOLE_HOST) {
             notes.push(Note::new(Topic::NoEffect, self.idle_keys_in_words()));
@@ -111,7 +110,7 @@ impl Note {
         Self { topic, text, diagnostic: None }
     }
 
-    /// Appends the details and the help of its message to the text, or else only the help, if the result `fits`.
+    /// Appends the details and the help of its message to the text. If that is too long, it tries the help alone.
     fn add_help(&mut self, fits: impl Fn(&str) -> bool) {
         let Some(Diagnostic { notes: all_details, hint, .. }) = &self.diagnostic else { return };
         for details in [&all_details[..], &[]] {

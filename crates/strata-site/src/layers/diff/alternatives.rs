@@ -1,10 +1,11 @@
-//! Compares the hosts that may have further layers.
+//! Puts edits in doubt if a host may read further files, which the table of layers does not give it.
 //!
-//! Such a host is compared once as the table has it, and once for each set of files that it may read too. An edit
-//! that all comparisons give is certain. Any other one says on which files it depends.
+//! Each such set of files is an *alternative*. The host is compared once without any, and once for each alternative.
+//! An edit that all comparisons give is certain. Any other gets a doubt, such as "unless it also gets `local.yaml`".
 
 use std::collections::BTreeSet;
 
+use hashbrown::HashSet;
 use strata_diagnostics::first_of;
 use strata_files::OldAndNew;
 use strata_lookup::LookupKey;
@@ -12,14 +13,15 @@ use strata_value::Map;
 
 use super::LayerComparison;
 use crate::diff::{DiffPaths, Edit};
+use crate::layers::LayeredFleet;
 use crate::model::marks::hidden_if;
 use crate::model::{HostId, State};
 
 impl<'f> LayerComparison<'f> {
     /// Lists each set of further files that a host may read on some side, with the values that it then has.
     pub(super) fn alternatives(&self, host: HostId) -> Vec<(&'f [String], OldAndNew<&'f Map>)> {
-        let of_sides = self.ask_both(host, super::super::LayeredFleet::alternatives);
-        let sets: BTreeSet<_> = of_sides.into_iter().flatten().map(|it| &it.files[..]).collect();
+        let alternatives = self.ask_both(host, LayeredFleet::alternatives).into_iter().flatten();
+        let sets: BTreeSet<_> = alternatives.map(|alternative| &alternative.files[..]).collect();
         let mut all = Vec::new();
         for files in sets {
             let values = self.ask_both(host, |fleet, host| fleet.values_with(host, files));
@@ -27,7 +29,7 @@ impl<'f> LayerComparison<'f> {
                 all.push((files, OldAndNew { old, new }));
             }
         }
-        // An edit names the first set that it depends on.
+        // A doubt names the first set that its edit depends on, so the smallest sets come first.
         all.sort_by_key(|(files, _)| files.len());
         all
     }
@@ -46,12 +48,12 @@ impl<'f> LayerComparison<'f> {
             return edits;
         }
         let mut all = edits.clone();
-        let mut seen: hashbrown::HashSet<_> = edits.iter().cloned().collect();
+        let mut seen: HashSet<_> = edits.iter().cloned().collect();
         for (files, values) in alternatives {
             let OldAndNew { old, new } = values.map(|values| self.state_in(values, key, is_secret));
             let others = Edit::between_at(key.as_str(), paths, &old, &new);
             let condition = format!("it also gets {}", first_of(files));
-            let known: hashbrown::HashSet<_> = others.iter().collect();
+            let known: HashSet<_> = others.iter().collect();
             for (edit, shown) in edits.iter().zip(&mut all) {
                 if !known.contains(edit) {
                     shown.doubt.get_or_insert_with(|| format!("unless {condition}"));
@@ -66,6 +68,7 @@ impl<'f> LayerComparison<'f> {
         all
     }
 
+    /// Returns the state of a key among a host's values, with its secrets marked.
     fn state_in(&self, values: &Map, key: &LookupKey, is_secret: bool) -> State {
         let Some(value) = values.get(key.root()) else { return State::Missing };
         let value = self.fleets.new.marked_by_key(key, value);

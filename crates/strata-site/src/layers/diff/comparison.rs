@@ -1,9 +1,9 @@
 //! Compares the keys of a table of layers, and makes the diff.
 //!
-//! Every host has its values already. So this finds the keys that differ for some host, and then compares each
-//! once for all hosts that agree on it on both sides. The first host of such a group stands for the others.
+//! The values of all hosts are already merged. This finds the keys that differ for some host. It then compares each
+//! key once for each group of hosts that share its old and its new value. The first host stands for its group.
 //!
-//! A *column* has one number for each host, and hosts with equal numbers agree.
+//! The groups come from *columns*. A column has a number for each host, and equal numbers mean equal values.
 
 use std::collections::BTreeSet;
 
@@ -53,7 +53,7 @@ pub struct KeyChanges {
 }
 
 impl KeyChanges {
-    /// Adds edits that the values do not show.
+    /// Adds the edits that a kind has found besides those of the hosts' values.
     pub fn add(&self, edits: Tally) {
         self.groups.add(edits);
     }
@@ -96,6 +96,7 @@ impl<'f> LayerComparison<'f> {
         self.settle(ledger, keys.finish())
     }
 
+    /// Compares the wanted keys for all hosts. A kind can add its own changes before it [settles](Self::settle).
     pub fn compare_keys(&self, is_wanted: WantedKeys<'_>, paths: DiffPaths<'_>) -> KeyChanges {
         let same_values = self.group_hosts(|fleet| fleet.table.result_of.clone());
         let groups = GroupCollector::default();
@@ -108,7 +109,7 @@ impl<'f> LayerComparison<'f> {
         KeyChanges { groups, written_secrets: moved_in_layers(self.fleets), by_hosts }
     }
 
-    /// Makes the diff. If `found` has resources, the caller has accounted for the hosts.
+    /// Makes the diff. It closes all hosts, unless the caller has compared their resources and so done that.
     pub fn settle(&self, mut ledger: Ledger<'_>, mut found: Differences) -> Diff {
         if found.resources.is_none() {
             for host in ledger.host_ids() {
@@ -149,7 +150,7 @@ impl<'f> LayerComparison<'f> {
     /// Compares one root key for all hosts.
     fn compare_key(&self, name: &str, paths: DiffPaths<'_>) -> Tally {
         let key = LookupKey::root_only(name);
-        // If it is a secret on one side, it is on both: the value may be the same.
+        // A key that is a secret on one side is hidden on both, because the value may be the same.
         let is_secret = self.fleets.old.is_secret(&key) || self.fleets.new.is_secret(&key);
         let sources = self.fleets.map(|fleet| &*fleet.sources);
         let column =
@@ -162,8 +163,9 @@ impl<'f> LayerComparison<'f> {
             if values.old.get(key.root()) != values.new.get(key.root()) {
                 let OldAndNew { old, new } = self.states_to_show(host, &key, is_secret);
                 edits = Edit::between_at(name, paths, &old, &new);
-                if let Some(are_alike) = self.fleets.new.rules_of(self.hosts(host).new).reads_alike
-                {
+                // A framework may read different values alike, and then nothing changes for it.
+                let rules = self.fleets.new.rules_of(self.hosts(host).new);
+                if let Some(are_alike) = rules.reads_alike {
                     edits.retain(|edit| match (edit.old.value(), edit.new.value()) {
                         (Some(old), Some(new)) => !are_alike(old, new),
                         _ => true,
@@ -198,7 +200,7 @@ impl<'f> LayerComparison<'f> {
     /// Joins the edits that differ only by the name or the facts of their hosts.
     fn fold_similar_edits(&self, tally: Tally) -> Tally {
         if self.fleets.new.has_free_keys() {
-            // No value is computed, so a value that has the name of its environment is written that way.
+            // Such a site computes no values, so a token for the host's name would mislead.
             return tally;
         }
         let tally = fold::by_name(tally, &self.names);
@@ -221,7 +223,7 @@ impl<'f> LayerComparison<'f> {
         strings
     }
 
-    /// Locates the highest entries of a key that differ.
+    /// Finds the highest layer in which a key differs, and returns the origins of both values there.
     ///
     /// A merged secret is compared whole, so its own origin would name the highest layer, changed or not.
     fn changed_entries(&self, host: HostId, key: Key) -> Option<OldAndNew<Origin>> {

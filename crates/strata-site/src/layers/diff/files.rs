@@ -1,7 +1,8 @@
 //! Accounts for the changed files of a table of layers.
 //!
 //! Each changed file is an entry of the [`Ledger`]. To *close* it is to say that the diff covers it. A file that
-//! stays open is reported as not compared. Paths are *identities*, as in [`Changes`].
+//! stays open is reported as not compared. A path here is an *identity*: the resolved
+//! path of a file, as [`Changes`] has it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -36,7 +37,7 @@ impl<'f> DataFiles<'f> {
         self.layers.contains_key(path)
     }
 
-    /// Closes a changed path that no code depends on.
+    /// Closes a changed path with the evidence that fits it. No code of the site may depend on the path.
     pub fn account_for(&self, path: &str, changes: &Changes, ledger: &mut Ledger<'_>) {
         if let Some(layer) = self.layers.get(path) {
             ledger.rename(path, layer.name);
@@ -66,7 +67,7 @@ impl<'f> DataFiles<'f> {
     }
 }
 
-/// Adds a gap for each input that is the same on both sides only because git does not have it.
+/// Adds a gap for each input that git does not track. The diff has no old version of it to compare.
 pub fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<'_>) {
     if !changes.has_working_tree || changes.untracked.is_empty() {
         return;
@@ -81,7 +82,7 @@ pub fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<
     }
 }
 
-/// Adds the gap for one such input.
+/// Adds the gap for a file or a directory that git does not track.
 pub fn add_untracked_path(path: &Path, changes: &Changes, ledger: &mut Ledger<'_>) {
     ledger.add_gap(Gap::UNTRACKED, from_root(&path.slashed(), changes).slashed());
 }

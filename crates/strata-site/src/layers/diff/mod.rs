@@ -1,4 +1,4 @@
-//! Compares two states of a table of layers, or two of its hosts.
+//! Compares two revisions of a site whose values are in a [table of layers](super), or two of its hosts.
 //!
 //! `comparison` compares the keys, to which a kind may add its own findings. `files` accounts for the changed data files.
 
@@ -13,7 +13,7 @@ use crate::diff::{Diff, DiffPaths, Ledger};
 pub use comparison::{KeyChanges, LayerComparison};
 use files::DataFiles;
 
-/// Says which root keys to compare. With `None`, it is all of them, and the catalogs too.
+/// Selects the root keys to compare. `None` selects all keys, and the catalogs too.
 pub type WantedKeys<'w> = Option<&'w dyn Fn(&str) -> bool>;
 
 /// Says what kinds of file differ between two states of a layered project.
