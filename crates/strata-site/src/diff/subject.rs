@@ -63,10 +63,10 @@ impl Edit {
     pub(crate) fn moves_state(&self) -> bool {
         let is_backend = self.key == "terraform" && self.attribute() == Some("backend");
         let steps = self.steps();
-        // The steps are `backend`, its type, and an argument: `terraform.backend.s3.bucket`.
-        let changes_type = steps.len() <= 2;
+        // A short path is that of the backend as a whole. A longer one leads to an argument.
+        let is_whole_backend = steps.len() <= 2;
         let changes_place = steps.last().is_some_and(|step| STATE_PLACES.contains(step));
-        is_backend && self.doubt.is_none() && (changes_type || changes_place)
+        is_backend && self.doubt.is_none() && (is_whole_backend || changes_place)
     }
 
     /// Whether a resource gets an `ensure` that takes it off the host.

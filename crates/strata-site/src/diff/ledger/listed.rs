@@ -84,6 +84,7 @@ impl ListedHosts {
             // Saved facts are complete, so a host without any other change really stays as it is.
             let is_idle = self.with_other_saved_facts.contains(&host)
                 && !keys.iter().chain(resources).any(|group| group.has_host(host));
+            let shows_presence = |group: &Group| group.has_host(host) && group.changes_presence();
             let edits = match &self.facts[&host] {
                 OldAndNew { old: Some(old), new: Some(new) } if is_idle || old == new => continue,
                 OldAndNew { old: Some(old), new: Some(new) } => {
@@ -91,12 +92,7 @@ impl ListedHosts {
                     let new = State::Value(Value::map(new.clone()));
                     compare(FACTS, OldAndNew { old: &old, new: &new })
                 }
-                _ if resources
-                    .iter()
-                    .any(|group| group.has_host(host) && group.changes_presence()) =>
-                {
-                    continue;
-                }
+                _ if resources.iter().any(shows_presence) => continue,
                 OldAndNew { old, .. } => {
                     let kind = if old.is_none() { Kind::Added } else { Kind::Removed };
                     vec![edit_without_values(WHOLE_HOST, kind)]

@@ -164,11 +164,8 @@ impl<'l> Ledger<'l> {
 
     /// Lists the changed paths about which nothing has been said yet.
     pub fn open_paths(&self) -> Vec<&'l str> {
-        let open = self
-            .paths
-            .iter()
-            .filter(|(_, entry)| entry.evidence.is_none() && entry.gaps.is_empty());
-        open.map(|(path, _)| *path).collect()
+        let is_open = |entry: &PathEntry| entry.evidence.is_none() && entry.gaps.is_empty();
+        self.paths.iter().filter(|(_, entry)| is_open(entry)).map(|(path, _)| *path).collect()
     }
 
     /// Closes a changed path, unless it is also [left open](Self::leave_open).
