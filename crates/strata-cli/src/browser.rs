@@ -5,7 +5,7 @@ use std::process::{self, Command, Stdio};
 use std::time::Duration;
 use std::{env, fs, io, thread};
 
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::Diagnostic;
 
 use crate::directories;
 use crate::report::Report;
@@ -55,7 +55,7 @@ pub(crate) fn warn_of_failure(opened: io::Result<()>, report: &Report) {
     if let Err(why) = opened {
         let warning = Diagnostic::warning("serve-open", format!("cannot start a browser: {why}"));
         let hint = "open the address yourself, or set `BROWSER` to a program";
-        report.show(&warning.hint(hint).into(), &SourceMap::default());
+        report.show_plain(warning.hint(hint));
     }
 }
 

@@ -6,13 +6,15 @@
 use std::env;
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostics;
+
+use crate::report::usage;
 
 /// Changes the working directory, for `-C`.
 pub(crate) fn enter(directory: &Path) -> Result<(), Diagnostics> {
     env::set_current_dir(directory).map_err(|error| {
         let message = format!("cannot change to the directory `{}`: {error}", directory.display());
-        Diagnostic::error("usage", message).hint("check the path after `-C`").into()
+        usage(message, "check the path after `-C`")
     })
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_repository::Settings;
 use strata_site::AnyFleet;
 use strata_workspace::{Options, Sites, Workspace};
@@ -67,7 +67,7 @@ pub(crate) fn show_failure(
     // A project often gets its hosts only when it is deployed, and a shared module has no stack.
     if is_further && errors.iter().all(|error| error.code == "site-no-facts") {
         let message = format!("this leaves out {}, because it has no hosts", site.title());
-        report.show(&Diagnostic::info("site-no-facts", message).into(), &SourceMap::default());
+        report.show_plain(Diagnostic::info("site-no-facts", message));
         return Status::NotFound;
     }
     report.errors(errors, site.sources())
@@ -78,10 +78,7 @@ pub(crate) fn only_first<'s>(sites: &'s [Workspace], report: &Report) -> &'s [Wo
     for site in &sites[1..] {
         let message = format!("this leaves out {}", site.title());
         let hint = format!("run it again with `{}`", site.option());
-        report.show(
-            &Diagnostic::info("site-found", message).hint(hint).into(),
-            &SourceMap::default(),
-        );
+        report.show_plain(Diagnostic::info("site-found", message).hint(hint));
     }
     &sites[..1]
 }

@@ -11,6 +11,7 @@ use strata_value::{Key, Map, Value};
 use strata_workspace::Options;
 
 use crate::commands::completions::candidates;
+use crate::report::usage;
 
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct SelectOptions {
@@ -113,9 +114,7 @@ pub(crate) fn nested(words: &[String], facts: Map) -> Result<Map, Diagnostics> {
         let (name, value) = fact.ok_or_else(|| not_a_fact(word))?;
         if name.split('.').count() > Limits::DEPTH as usize {
             let message = format!("a fact is nested more than {} levels deep", Limits::DEPTH);
-            return Err(Diagnostic::error("usage", message)
-                .hint("use fewer dots in the name")
-                .into());
+            return Err(usage(message, "use fewer dots in the name"));
         }
         let fact = name.rsplit('.').fold(Value::string(value), |value, name| {
             Value::map([(Key::new(name), value)].into_iter().collect::<Map>())

@@ -140,10 +140,8 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         directories::enter(&directory)?;
     }
     let sources = SourceMap::default();
-    let site = match site_file::load(&command, &sources) {
-        Ok(site) => site,
-        Err(errors) => return Ok(report.errors(&errors, &sources)),
-    };
+    let site =
+        site_file::load(&command, &sources).map_err(|errors| report.errors(&errors, &sources))?;
     report.list_files(global.verbose, &sources);
     match command {
         Command::Init(args) => commands::init::run(&args, global, report),

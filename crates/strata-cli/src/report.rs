@@ -31,8 +31,8 @@ pub(crate) enum Failure {
     Usage(Diagnostics),
     Input(io::Error),
     Output(io::Error),
-    /// `--strict` has made a warning an error. It has been shown.
-    DeniedWarning,
+    /// The errors have been shown, so only the exit status is left.
+    Shown(Status),
 }
 
 impl From<Diagnostics> for Failure {
@@ -41,10 +41,21 @@ impl From<Diagnostics> for Failure {
     }
 }
 
+impl From<Status> for Failure {
+    fn from(status: Status) -> Self {
+        Self::Shown(status)
+    }
+}
+
 impl From<io::Error> for Failure {
     fn from(error: io::Error) -> Self {
         Self::Output(error)
     }
+}
+
+/// Returns an error in the command line, with the help for it.
+pub(crate) fn usage(message: impl Into<String>, hint: impl Into<String>) -> Diagnostics {
+    Diagnostic::error("usage", message).hint(hint).into()
 }
 
 impl Report {
@@ -71,7 +82,7 @@ impl Report {
 
     /// Fails if `--strict` has met a warning. A command calls this before its first change.
     pub(crate) fn may_go_on(&self) -> Result<(), Failure> {
-        if self.has_denied_warning.get() { Err(Failure::DeniedWarning) } else { Ok(()) }
+        if self.has_denied_warning.get() { Err(Failure::Shown(Status::Invalid)) } else { Ok(()) }
     }
 
     /// Counts a warning that the command prints as a part of its result.
@@ -112,6 +123,11 @@ impl Report {
         }
         // Nothing can be done if standard error is gone.
         let _ = io::stderr().lock().write_all(text.as_bytes());
+    }
+
+    /// Like [`Self::show`], for messages that point to no file.
+    pub(crate) fn show_plain(&self, messages: impl Into<Diagnostics>) {
+        self.show(&messages.into(), &SourceMap::default());
     }
 
     /// Shows messages of one line each, without any style. `needs_gap` asks for a blank line above them.
@@ -228,7 +244,7 @@ impl Report {
                     message.extend(["; ", name, ": ", &work.total().to_string()]);
                 }
             }
-            self.show(&Diagnostic::info("work-done", message).into(), &SourceMap::default());
+            self.show_plain(Diagnostic::info("work-done", message));
         }
     }
 
@@ -242,20 +258,20 @@ impl Report {
     pub(crate) fn failure(&self, failure: Failure) -> Status {
         match failure {
             Failure::Usage(diagnostics) => {
-                self.show(&diagnostics, &SourceMap::default());
+                self.show_plain(diagnostics);
                 Status::Invalid
             }
-            Failure::DeniedWarning => Status::Invalid,
+            Failure::Shown(status) => status,
             Failure::Input(error) => {
                 let message = format!("cannot read standard input: {error}");
-                self.show(&Diagnostic::error("io", message).into(), &SourceMap::default());
+                self.show_plain(Diagnostic::error("io", message));
                 Status::Operational
             }
             // The reader, such as `head`, has all it wants.
             Failure::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => Status::Success,
             Failure::Output(error) => {
                 let message = format!("cannot write the result: {error}");
-                self.show(&Diagnostic::error("output", message).into(), &SourceMap::default());
+                self.show_plain(Diagnostic::error("output", message));
                 Status::Operational
             }
         }

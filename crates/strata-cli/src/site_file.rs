@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_kind_project::Project;
 use strata_repository::{Settings, real};
 use strata_workspace::load_settings;
 
+use crate::report::usage;
 use crate::{Command, input};
 
 /// Reads the site file of the paths that the command names, or else that of the working directory.
@@ -43,9 +44,7 @@ fn of_paths(paths: &[PathBuf], sources: &SourceMap) -> Result<Settings, Diagnost
                 input::name(first),
                 input::name(other)
             );
-            return Err(Diagnostic::error("usage", message)
-                .hint("run it once for each site")
-                .into());
+            return Err(usage(message, "run it once for each site"));
         }
     }
     Ok(settings)

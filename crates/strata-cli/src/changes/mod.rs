@@ -22,7 +22,7 @@ use strata_workspace::Workspace;
 
 use crate::global::Global;
 use crate::output::brief::{Brief, width};
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 use crate::terminal::{self, Lines};
 use notes::ClosingNotes;
 
@@ -100,14 +100,12 @@ impl FormatOptions {
     /// Rejects options that do not go together.
     pub(crate) fn check(self) -> Result<(), Diagnostics> {
         if self.limit.is_some() && self.format != Format::Markdown {
-            let error = Diagnostic::error("usage", "`--limit` requires `--format markdown`");
-            return Err(error
-                .hint("add `--format markdown`, or shorten the output with `--stat`")
-                .into());
+            let message = "`--limit` requires `--format markdown`";
+            let hint = "add `--format markdown`, or shorten the output with `--stat`";
+            return Err(usage(message, hint));
         }
         if self.reveal && self.format == Format::Markdown {
-            let error = Diagnostic::error("usage", "Markdown never shows secrets");
-            return Err(error.hint("remove `--reveal`").into());
+            return Err(usage("Markdown never shows secrets", "remove `--reveal`"));
         }
         Ok(())
     }

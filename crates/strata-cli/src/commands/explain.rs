@@ -3,11 +3,11 @@
 use std::io;
 
 use strata_diagnostics::messages::{Page, page, pages};
-use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
+use strata_diagnostics::{Diagnostics, did_you_mean};
 
 use crate::commands::completions::candidates;
 use crate::global::Global;
-use crate::report::{Failure, Status, one_line};
+use crate::report::{Failure, Status, one_line, usage};
 use crate::terminal::{self, markdown};
 
 /// Explain a message code, with examples
@@ -47,5 +47,5 @@ fn find(typed: &str) -> Result<&'static Page, Diagnostics> {
         Some(close) => format!("did you mean `{close}`?"),
         None => "`strata explain` lists all codes".to_owned(),
     };
-    Err(Diagnostic::error("usage", format!("unknown code `{}`", one_line(code))).hint(hint).into())
+    Err(usage(format!("unknown code `{}`", one_line(code)), hint))
 }

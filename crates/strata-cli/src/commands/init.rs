@@ -49,25 +49,22 @@ pub(crate) struct Args {
 const MAX_SHOWN: usize = 20;
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    let write = |path: &Path, text: &str| -> Result<Status, Failure> {
+    let write = |path: &Path, text: &str| -> Result<(), Failure> {
         report.may_go_on()?;
         if let Err(error) = create(path, text) {
-            report.show(&cannot_write(&error).into(), &SourceMap::default());
-            return Ok(Status::Operational);
+            report.show_plain(cannot_write(&error));
+            return Err(Failure::Shown(Status::Operational));
         }
         if !global.quiet {
             writeln!(io::stdout().lock(), "wrote {}", path.slashed())?;
         }
-        Ok(Status::Success)
+        Ok(())
     };
     let here = Path::new("");
     let options = TreeOptions::default().plain();
     let (found, draft) = if args.patterns.is_empty() {
         for (path, text) in if args.project { first_project(here)? } else { first_files(here) } {
-            let status = write(&path, text)?;
-            if status != Status::Success {
-                return Ok(status);
-            }
+            write(&path, text)?;
         }
         let given = args.stacked.then(|| Arc::new(EnvironmentTables::stacked()) as _);
         let draft = SiteFile::draft(here, &options, given)?;
@@ -76,19 +73,18 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     } else {
         let (tables, environments, warnings) = table_of_patterns(here, &args.patterns)?;
         let draft = SiteFile::draft(here, &options, Some(Arc::new(tables)))?;
-        report.show(&warnings, &SourceMap::default());
+        report.show_plain(warnings);
         (format!("{}{}", draft.description, listing(&environments)), draft)
     };
     let SiteFile { text, unread, .. } = draft;
-    let mut status = write(Path::new(Settings::FILE_NAME), &text)?;
+    write(Path::new(Settings::FILE_NAME), &text)?;
     // A pattern such as `{app}/{stage}.yaml` would take the test for an environment.
-    if status == Status::Success
-        && args.patterns.is_empty()
+    if args.patterns.is_empty()
         && let Some((path, text)) = Workspace::first_test(here)
     {
-        status = write(&path, &text)?;
+        write(&path, &text)?;
     }
-    if status == Status::Success && !global.quiet {
+    if !global.quiet {
         // A broken site gets its site file too. Its errors are left to the commands that use it.
         let sites = load_settings(here, &SourceMap::default())
             .and_then(|it| Sites::find(&it, &options))
@@ -105,7 +101,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
         write!(out, "{}", advice(survey.as_ref()))?;
     }
-    Ok(status)
+    Ok(Status::Success)
 }
 
 /// Lists environments with their files. Each line starts with a line break.

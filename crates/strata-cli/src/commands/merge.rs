@@ -1,10 +1,9 @@
 //! `strata merge`: merges files of YAML, JSON and TOML, without any site.
 
-use std::io::Write as _;
 use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_site::records::{SENSITIVE, redacted_as};
 use strata_site::secrets::content;
 use strata_value::{Marks, Value};
@@ -12,8 +11,8 @@ use strata_value::{Marks, Value};
 use crate::global::Global;
 use crate::layers;
 use crate::output::{self, Format, settings, shell};
-use crate::report::{Failure, Report, Status};
-use crate::terminal::{Lines, Screen};
+use crate::report::{Failure, Report, Status, usage};
+use crate::terminal;
 
 /// Merge YAML, JSON and TOML files; later files win
 ///
@@ -41,26 +40,20 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     if args.env_prefix.is_some() && args.format != Format::Env {
-        let error = Diagnostic::error("usage", "`--env-prefix` requires `--format env`");
-        return Err(Failure::Usage(error.hint("add `--format env`").into()));
+        let message = "`--env-prefix` requires `--format env`";
+        return Err(usage(message, "add `--format env`").into());
     }
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
     let result = args.text(&sources, global, &mut warnings);
     report.list_files(global.verbose, &sources);
     report.show(&warnings, &sources);
-    match result {
-        Ok(text) => {
-            let mut screen = Screen::new(global, Lines::Verbatim);
-            screen.write_all(text.as_bytes())?;
-            screen.finish()?;
-            Ok(Status::Success)
-        }
-        Err(errors) => {
-            report.show(&errors, &sources);
-            Ok(Status::of_errors(&errors, &layers::OPERATIONAL))
-        }
-    }
+    let text = result.map_err(|errors| {
+        report.show(&errors, &sources);
+        Status::of_errors(&errors, &layers::OPERATIONAL)
+    })?;
+    terminal::show_data(&text, global)?;
+    Ok(Status::Success)
 }
 
 impl Args {

@@ -46,11 +46,8 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
-    let condition =
-        match args.condition.as_deref().map(|it| Condition::new(it, &sources)).transpose() {
-            Ok(condition) => condition,
-            Err(errors) => return Ok(report.errors(&errors, &sources)),
-        };
+    let condition = args.condition.as_deref().map(|it| Condition::new(it, &sources)).transpose();
+    let condition = condition.map_err(|errors| report.errors(&errors, &sources))?;
     let here = [PathBuf::from(".")];
     let named = if args.files.is_empty() { &here } else { &args.files[..] };
     let (paths, failures) = args.selection.find(named);

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::io;
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_repository::Settings;
 use strata_site::records::{self, list, record};
 use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words, find_keys, find_readers};
@@ -79,7 +79,7 @@ pub(crate) fn run(
         }
         let mut notes = not_searched(&index);
         notes.extend(matches.note_on_guess());
-        report.show(&notes, &SourceMap::default());
+        report.show_plain(notes);
         if !(matches.keys.is_empty()
             && matches.values.is_empty()
             && matches.hosts.is_empty()
@@ -100,7 +100,7 @@ pub(crate) fn run(
         let error = Diagnostic::error("search-not-found", message)
             .note("secrets, facts and code are not searched")
             .hint("try fewer or shorter words; `strata hosts --where` finds a fact");
-        report.show(&error.into(), &SourceMap::default());
+        report.show_plain(error);
     }
     Ok(status)
 }

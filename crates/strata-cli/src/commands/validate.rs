@@ -88,32 +88,19 @@ impl Args {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let project = match self.project.open(
-            &self.host,
-            strata_sources::Options::default(),
-            sources,
-            report,
-        ) {
-            Ok(project) => project,
-            Err(failure) => return Ok(show(failure, report, sources)),
+        let failed = |failure| show(failure, report, sources);
+        let servers = strata_sources::Options::default();
+        let project = self.project.open(&self.host, servers, sources, report).map_err(failed)?;
+        let Some(directory) = &self.host.from.hosts else {
+            let done = self.validate(&project, sources, global)?;
+            report.show(&project.warnings(), sources);
+            return Ok(done.map_or_else(failed, |()| Status::Success));
         };
-        match &self.host.from.hosts {
-            None => {
-                let done = self.validate(&project, sources, global)?;
-                report.show(&project.warnings(), sources);
-                Ok(done.map_or_else(|failure| show(failure, report, sources), |()| Status::Success))
-            }
-            Some(directory) => {
-                let hosts = match self.host.all(directory, sources) {
-                    Ok(hosts) => hosts,
-                    Err(failure) => return Ok(show(failure, report, sources)),
-                };
-                let batch = HostBatch { project: &project, hosts: &hosts, sources };
-                let outcome =
-                    batch.run(global, |host, facts| project.validate(&host.name, facts).map(drop));
-                Ok(outcome.report("validated", Vec::new(), report, sources))
-            }
-        }
+        let hosts = self.host.all(directory, sources).map_err(failed)?;
+        let batch = HostBatch { project: &project, hosts: &hosts, sources };
+        let outcome =
+            batch.run(global, |host, facts| project.validate(&host.name, facts).map(drop));
+        Ok(outcome.report("validated", Vec::new(), report, sources))
     }
 
     /// The outer error is a failure to write the explanation.

@@ -28,7 +28,7 @@ pub(crate) use strata_terraform::exact_numbers;
 
 use crate::global::Global;
 use crate::report::{Failure, Status};
-use crate::terminal::{self, Lines, Screen};
+use crate::terminal;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Format {
@@ -85,10 +85,14 @@ pub(crate) fn value(value: &Value, format: Format, style: Style) -> Result<Strin
 
 /// Pretty-prints if standard output is a terminal.
 pub(crate) fn print(value: &Value, format: Format, global: Global) -> Result<(), Failure> {
-    let text = self::value(value, format, Style::of_stdout(global))?;
-    let mut screen = Screen::new(global, Lines::Verbatim);
-    screen.write_all(text.as_bytes())?;
-    Ok(screen.finish()?)
+    terminal::show_data(&self::value(value, format, Style::of_stdout(global))?, global)
+}
+
+/// Writes text to standard output as it is, and never to a pager.
+pub(crate) fn write(text: &str) -> io::Result<()> {
+    let mut out = io::stdout().lock();
+    out.write_all(text.as_bytes())?;
+    out.flush()
 }
 
 /// Like [`terminal::show`], for a command that changes something and must not wait for a pager.

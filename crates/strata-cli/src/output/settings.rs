@@ -1,7 +1,5 @@
 //! Plain settings as YAML. Each key and scalar stays as it is written, so it means the same to any reader.
 
-use std::io::Write as _;
-
 use strata_codec::yaml;
 use strata_diagnostics::SourceMap;
 use strata_settings::shared::AsWritten;
@@ -9,22 +7,10 @@ use strata_value::Value;
 
 use super::blame;
 use crate::global::Global;
-use crate::report::Failure;
-use crate::terminal::{Lines, Screen};
 
 /// Returns a document that starts with `---`. The value must have no marks.
 pub(crate) fn yaml(value: &Value, sources: &SourceMap) -> String {
     yaml::write_spelled(value, &mut AsWritten::new(sources))
-}
-
-pub(crate) fn print_yaml(
-    value: &Value,
-    sources: &SourceMap,
-    global: Global,
-) -> Result<(), Failure> {
-    let mut screen = Screen::new(global, Lines::Verbatim);
-    screen.write_all(yaml(value, sources).as_bytes())?;
-    Ok(screen.finish()?)
 }
 
 /// Like [`blame::text`].

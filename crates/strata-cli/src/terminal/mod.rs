@@ -126,6 +126,13 @@ pub(crate) fn show_text(text: &str, global: Global) -> Result<(), Failure> {
     show(Status::Success, global, Lines::Wrapped, |out| out.write_all(text.as_bytes())).map(drop)
 }
 
+/// Shows data, whose lines stay as they are.
+pub(crate) fn show_data(text: &str, global: Global) -> Result<(), Failure> {
+    let mut screen = Screen::new(global, Lines::Verbatim);
+    screen.write_all(text.as_bytes())?;
+    Ok(screen.finish()?)
+}
+
 /// A reader that has left is no failure.
 pub(crate) fn unless_unread(result: io::Result<()>) -> io::Result<()> {
     match result {

@@ -12,7 +12,7 @@ use strata_repository::Settings;
 use super::SourceArgs;
 use crate::commands::render::HostOptions;
 use crate::compiling::{HostArgs, ProjectArgs};
-use crate::report::Report;
+use crate::report::{Report, usage};
 
 impl SourceArgs {
     /// Returns the bundle that `deploy` would send to this host, or that `compile` would write for `--node` or `--facts`.
@@ -26,10 +26,8 @@ impl SourceArgs {
         report: &Report,
     ) -> Result<(Bundle, Option<FactDigests>), Failure> {
         let HostOptions { node, facts, single } = self.context.of_host().map_err(|option| {
-            usage(
-                format!("`{option}` only applies to manifests"),
-                "remove it; a project gets its data from its layers",
-            )
+            let hint = "remove it; a project gets its data from its layers";
+            Failure::of_configuration(usage(format!("`{option}` only applies to manifests"), hint))
         })?;
         let is_this_host = node.is_none() && facts.is_none();
         let own_name = options.host_name().filter(|_| is_this_host);
@@ -86,7 +84,8 @@ fn this_host(
         None => Some(finder.without_facts()),
     };
     let known = known.ok_or_else(|| {
-        usage("several hosts of the site have this host's name".to_owned(), "pass `--node NAME`")
+        let message = "several hosts of the site have this host's name";
+        Failure::of_configuration(usage(message, "pass `--node NAME`"))
     })?;
     let (fresh, warnings) = strata_rollout::gather_facts(options).map_err(|why| {
         Failure::of_operation(Diagnostic::error("io", format!("cannot gather the facts: {why}")))
@@ -95,8 +94,4 @@ fn this_host(
     shown.extend(warnings.into_iter().map(|warning| Diagnostic::warning("facts-gather", warning)));
     report.show(&shown, sources);
     known.refreshed(&fresh, sources)
-}
-
-fn usage(message: String, help: &str) -> Failure {
-    Failure::of_configuration(Diagnostic::error("usage", message).hint(help))
 }

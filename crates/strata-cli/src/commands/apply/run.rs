@@ -11,7 +11,7 @@ use strata_rollout::{HostState, Record, RecordedResource, Recorder, Trigger};
 use super::print::Printer;
 use super::{ApplyArgs, PlanArgs};
 use crate::global::Global;
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 use crate::{input, interrupt};
 
 pub(crate) fn plan(
@@ -101,8 +101,8 @@ fn execute(
         }
     };
     if let Some(pattern) = run.unused_forget_pattern() {
-        let error = Diagnostic::error("usage", format!("no leftover matches `{pattern}`"));
-        return Err(Failure::Usage(error.hint("`strata plan -v` lists them").into()));
+        let message = format!("no leftover matches `{pattern}`");
+        return Err(usage(message, "`strata plan -v` lists them").into());
     }
     let state = HostState::new(options.root.as_deref())?;
     let mut recorder = (options.mode == Mode::Apply).then(|| Recorder::start(&state, record));

@@ -16,7 +16,7 @@ use super::SourceArgs;
 use crate::commands::render::{Outside, Purpose};
 use crate::global::{Global, MessageFormat};
 use crate::input::{self, Notation};
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 use crate::{compiling, remote, site_file};
 
 /// A bundle is a tar archive, which starts with the name of its first member.
@@ -182,18 +182,13 @@ fn is_bundle(bytes: &[u8]) -> bool {
         || bytes.windows(8).any(|run| run == [0; 8])
 }
 
-fn usage(message: String, help: &str) -> Diagnostics {
-    Diagnostic::error("usage", message).hint(help).into()
-}
-
 /// Writes to standard error, since standard output may be JSON.
 fn show_message(text: &str, global: Global, report: &Report) {
     if text.is_empty() || global.quiet {
         return;
     }
     if matches!(global.message_format, MessageFormat::Json) {
-        return report
-            .show(&Diagnostic::info("manifest-message", text).into(), &SourceMap::default());
+        return report.show_plain(Diagnostic::info("manifest-message", text));
     }
     let text = text.replace(|c: char| c.is_control() && !matches!(c, '\n' | '\t'), "");
     // Nothing can be done if standard error is gone.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::SourceMap;
 use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_manifest::Resource;
@@ -21,7 +21,7 @@ use super::{Failed, bytes, decode, unreadable};
 use crate::changes::{FormatOptions, PrintableDiff};
 use crate::global::Global;
 use crate::input;
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 
 /// A host's old and new bundle.
 type Paths = [Option<PathBuf>; 2];
@@ -42,13 +42,10 @@ pub(super) fn run(
         };
         Ok((hosts, diff))
     });
-    let (hosts, diff) = match compared {
-        Ok(compared) => compared,
-        Err((errors, status)) => {
-            report.show(&errors, &sources);
-            return Ok(status);
-        }
-    };
+    let (hosts, diff) = compared.map_err(|(errors, status)| {
+        report.show(&errors, &sources);
+        status
+    })?;
     report.list_files(global.verbose, &sources);
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     let [old_name, new_name] = sides.map(input::name);
@@ -111,7 +108,8 @@ fn hosts(sides: [&Path; 2]) -> Result<Vec<(String, Paths)>, Failed> {
     }
     if let Some(file) = sides.iter().find(|side| side.is_file()) {
         let message = format!("cannot compare the file `{}` with a directory", file.slashed());
-        return Err(usage(message, "name two bundles, or two directories of bundles"));
+        let hint = "name two bundles, or two directories of bundles";
+        return Err((usage(message, hint), Status::Invalid));
     }
     let mut hosts: BTreeMap<String, Paths> = BTreeMap::new();
     for (side, directory) in sides.into_iter().enumerate() {
@@ -121,8 +119,8 @@ fn hosts(sides: [&Path; 2]) -> Result<Vec<(String, Paths)>, Failed> {
         }
     }
     if hosts.is_empty() {
-        let message = "neither directory has a `.bundle` file".to_owned();
-        return Err(usage(message, "name directories that `strata compile --out-dir` wrote"));
+        let hint = "name directories that `strata compile --out-dir` wrote";
+        return Err((usage("neither directory has a `.bundle` file", hint), Status::Invalid));
     }
     let mut hosts = Vec::from_iter(hosts);
     hosts.sort_by_cached_key(|(name, _)| natural_order(name));
@@ -173,8 +171,4 @@ fn entries(bundle: &Bundle) -> Map {
 
 fn stem(path: &Path) -> String {
     path.file_stem().unwrap_or_default().to_string_lossy().into_owned()
-}
-
-fn usage(message: String, hint: &str) -> Failed {
-    (Diagnostics::from(Diagnostic::error("usage", message).hint(hint)), Status::Invalid)
 }

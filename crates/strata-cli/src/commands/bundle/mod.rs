@@ -3,7 +3,6 @@
 mod diff;
 mod outputs;
 
-use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Subcommand, ValueEnum};
@@ -106,12 +105,10 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let sources = SourceMap::default();
     let fail = |(errors, status)| {
         report.show(&errors, &sources);
-        Ok(status)
+        Failure::Shown(status)
     };
-    let bundle = match bytes(file, &sources).and_then(|bytes| decode(&input::name(file), &bytes)) {
-        Ok(bundle) => bundle,
-        Err(failure) => return fail(failure),
-    };
+    let bundle = bytes(file, &sources).and_then(|bytes| decode(&input::name(file), &bytes));
+    let bundle = bundle.map_err(fail)?;
     report.list_files(global.verbose, &sources);
     match args.command {
         Command::Show { format, reveal, .. } => {
@@ -128,10 +125,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
         Command::Output { ref name, format, reveal, .. } => {
             let all = &bundle.catalog().outputs;
-            match outputs::select(all, name.as_deref(), reveal, format) {
-                Ok(value) => output::print(&value, format, global)?,
-                Err(failure) => return fail(failure),
-            }
+            let value = outputs::select(all, name.as_deref(), reveal, format).map_err(fail)?;
+            output::print(&value, format, global)?;
         }
         #[cfg(windows)]
         Command::Extract { .. } => return Err(super::apply::needs_unix("bundle extract")),
@@ -141,14 +136,10 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             crate::interrupt::catch()?;
             if let Err(errors) = strata_apply::extract(bundle.catalog(), root) {
                 let status = Status::of_errors(&errors, &["bundle-extract"]);
-                return fail((errors, status));
+                return Err(fail((errors, status)));
             }
         }
-        Command::Verify { .. } => {
-            let mut out = io::stdout().lock();
-            writeln!(out, "{}", bundle.digest())?;
-            out.flush()?;
-        }
+        Command::Verify { .. } => output::write(&format!("{}\n", bundle.digest()))?,
         Command::Diff { .. } => unreachable!("it has returned above"),
     }
     Ok(Status::Success)

@@ -10,12 +10,12 @@ use strata_site::parallel;
 
 use super::listing::Listing;
 use super::{Command, Format, OPERATIONAL};
-use crate::report::{Failure, Status, one_line};
+use crate::report::{Failure, Status, one_line, usage};
 use crate::terminal::{self, Lines};
 
 pub(super) fn refusal_of_file() -> (Status, Diagnostics) {
-    let error = Diagnostic::error("usage", "`--file` needs one host of Puppet or Ansible");
-    (Status::Invalid, error.hint("pass one `--node`, or name the file's resource instead").into())
+    let hint = "pass one `--node`, or name the file's resource instead";
+    (Status::Invalid, usage("`--file` needs one host of Puppet or Ansible", hint))
 }
 
 impl Command<'_> {

@@ -28,7 +28,7 @@ use strata_workspace::{Sites, Workspace};
 use crate::fleet::FleetOptions;
 use crate::global::Global;
 use crate::output;
-use crate::report::{Failure, Report, Status, one_line};
+use crate::report::{Failure, Report, Status, one_line, usage};
 use crate::terminal::{Lines, Screen, unless_unread};
 
 /// Show the resources or files that a host gets
@@ -173,8 +173,8 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
             "describe it in `strata-hosts.yaml`, run `strata fetch hosts`, or pass `--facts`"
         }));
     } else if host.trusted_variable().is_none() && host.values.is_empty() {
-        let error = Diagnostic::error("usage", "a catalog needs a host");
-        return Err(error.hint("pass `--node NAME`, or `--facts FILE`").into());
+        let message = "a catalog needs a host";
+        return Err(usage(message, "pass `--node NAME`, or `--facts FILE`"));
     } else if host.values.is_empty() {
         let warning =
             Diagnostic::warning("site-no-facts", "the host has no facts, so each is undef");

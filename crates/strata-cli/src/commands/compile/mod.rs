@@ -17,7 +17,7 @@ use strata_value::Value;
 
 use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
 use crate::global::Global;
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 use crate::{interrupt, remote};
 use store::BundleDirectory;
 
@@ -62,15 +62,13 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let sources = Arc::new(SourceMap::default());
     let to_standard_output = args.out.as_deref() == Some(Path::new("-"));
     if to_standard_output && io::stdout().is_terminal() {
-        let error = Diagnostic::error("usage", "cannot write a bundle to a terminal")
-            .hint("use `--out FILE`, or pipe the output to a program");
-        return Err(Failure::Usage(error.into()));
+        let message = "cannot write a bundle to a terminal";
+        return Err(usage(message, "use `--out FILE`, or pipe the output to a program").into());
     }
     if args.out_dir.as_deref() == Some(Path::new("-")) {
-        let error =
-            Diagnostic::error("usage", "cannot write a directory of bundles to standard output")
-                .hint("name a directory, or compile one host with `--facts FILE --out -`");
-        return Err(Failure::Usage(error.into()));
+        let message = "cannot write a directory of bundles to standard output";
+        let hint = "name a directory, or compile one host with `--facts FILE --out -`";
+        return Err(usage(message, hint).into());
     }
     interrupt::catch()?;
     let done = match (&args.out, &args.host.from.hosts, &args.out_dir) {

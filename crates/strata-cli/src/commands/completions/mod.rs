@@ -10,11 +10,11 @@ pub(crate) mod candidates;
 mod line;
 
 use std::env;
-use std::io::{self, Write as _};
 
 use clap::{CommandFactory as _, ValueEnum};
 use clap_complete::CompletionCandidate;
 
+use crate::output;
 use crate::report::{Failure, Status};
 
 use line::Line;
@@ -49,9 +49,7 @@ pub(crate) fn run(args: &Args) -> Result<Status, Failure> {
         Ok(line) => answer(args.shell, &line),
         Err(_) => args.shell.script().to_owned(),
     };
-    let mut out = io::stdout().lock();
-    out.write_all(text.as_bytes())?;
-    out.flush()?;
+    output::write(&text)?;
     Ok(Status::Success)
 }
 

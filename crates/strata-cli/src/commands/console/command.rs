@@ -4,7 +4,7 @@ use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_eval::type_expression::type_string;
 
 use super::help;
-use super::session::{Flow, Session};
+use super::session::{Flow, Session, print};
 use crate::report::Failure;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,19 +54,19 @@ impl Session<'_> {
         let argument = text[offset..].trim();
         match command {
             Command::Quit => return Ok(Flow::End),
-            Command::Help if argument.is_empty() => self.print(&help::overview())?,
+            Command::Help if argument.is_empty() => print(&help::overview())?,
             Command::Help => match help::function(argument) {
-                Ok(help) => self.print(&help)?,
+                Ok(help) => print(&help)?,
                 Err(error) => self.report_errors(&(*error).into()),
             },
-            Command::Functions => self.print(&help::functions(argument))?,
+            Command::Functions => print(&help::functions(argument))?,
             Command::Variables => {
                 self.load();
-                self.print(&help::variables(&self.variables()))?;
+                print(&help::variables(&self.variables()))?;
             }
             Command::Type => {
                 if let Some((_, value)) = self.value(text, offset) {
-                    self.print(&type_string(&value.ty()))?;
+                    print(&type_string(&value.ty()))?;
                 }
             }
         }

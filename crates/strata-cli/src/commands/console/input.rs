@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use rustyline::Editor;
 use rustyline::error::ReadlineError;
 use rustyline::history::DefaultHistory;
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::Diagnostic;
 use strata_files::path::PathExt as _;
 use strata_value::Map;
 
@@ -59,7 +59,7 @@ impl Input {
                 let message = format!("cannot use the history file `{}`: {error}", path.slashed());
                 let warning = Diagnostic::warning("console-history", message)
                     .hint("check its permissions, or use `--no-history`");
-                report.show(&warning.into(), &SourceMap::default());
+                report.show_plain(warning);
                 kept = None;
             }
         }

@@ -51,10 +51,9 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::<SourceMap>::default();
     let place = args.directory.as_deref().map_or(Place::Within(Path::new(".")), Place::Module);
-    let mut session = match Context::new(place, &args.variables, &args.module, &sources) {
-        Ok(context) => Session::new(context, report),
-        Err(errors) => return Ok(report.errors(&errors, &sources)),
-    };
+    let context = Context::new(place, &args.variables, &args.module, &sources);
+    let context = context.map_err(|errors| report.errors(&errors, &sources))?;
+    let mut session = Session::new(context, report);
     let on_terminal = io::stdin().is_terminal() && io::stdout().is_terminal();
     let mut input = if on_terminal {
         interrupt::catch_key()?;

@@ -1,6 +1,6 @@
 //! The state of a console session.
 
-use std::io::{self, Write as _};
+use std::io;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
@@ -10,7 +10,7 @@ use strata_value::{Map, Value};
 use super::command::{COMMANDS, Command};
 use super::line::{Line, from};
 use crate::evaluation::{Context, Text, compile, placeholder, replace_unknown, with};
-use crate::output::{notation, verbatim};
+use crate::output::{self, notation, verbatim};
 use crate::report::{Failure, Report};
 
 pub(super) struct Session<'r> {
@@ -66,7 +66,7 @@ impl<'r> Session<'r> {
                 if let Some(error) = self.missing_colon(text) {
                     self.report_errors(&error.into());
                 } else if let Some((expression, value)) = self.value(text, 0) {
-                    self.print(&notation(&self.explained(&expression, &value)))?;
+                    print(&notation(&self.explained(&expression, &value)))?;
                 }
             }
         }
@@ -125,13 +125,9 @@ impl<'r> Session<'r> {
         self.failed = true;
         self.report.show(errors, &self.context.sources);
     }
+}
 
-    #[expect(clippy::unused_self, reason = "all console output goes through the session")]
-    pub(super) fn print(&self, answer: &str) -> Result<(), Failure> {
-        let mut out = io::stdout().lock();
-        out.write_all(answer.trim_end_matches('\n').as_bytes())?;
-        out.write_all(b"\n")?;
-        out.flush()?;
-        Ok(())
-    }
+/// Prints an answer with one line break at its end.
+pub(super) fn print(answer: &str) -> io::Result<()> {
+    output::write(&format!("{}\n", answer.trim_end_matches('\n')))
 }

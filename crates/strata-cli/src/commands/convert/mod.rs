@@ -2,7 +2,6 @@
 
 mod read;
 
-use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
 
 use strata_codec::{Limits, json};
@@ -13,7 +12,7 @@ use strata_syntax::parse_body;
 use crate::global::Global;
 use crate::input::{self, Notation};
 use crate::output::{self, Format, Style};
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 
 /// Convert between HCL, HCL JSON, JSON and YAML
 ///
@@ -82,9 +81,10 @@ impl Args {
         let found = self.from.or_else(|| Notation::of_path(&self.file));
         found.ok_or_else(|| {
             let name = input::name(&self.file);
-            Diagnostic::error("usage", format!("cannot detect the format of `{name}`"))
-                .hint("add `--from json`, `--from yaml` or `--from hcl`")
-                .into()
+            usage(
+                format!("cannot detect the format of `{name}`"),
+                "add `--from json`, `--from yaml` or `--from hcl`",
+            )
         })
     }
 
@@ -119,24 +119,22 @@ impl Args {
         file.hide_values();
         let schemas = json::read(&file, json::Mode::Strict, &Limits::default())?.value;
         conversion.providers(&schemas).ok_or_else(|| {
-            Diagnostic::error("usage", format!("`{}` has no `provider_schemas`", file.name()))
-                .hint("run `tofu init`, then save the output of `tofu providers schema -json`")
-                .into()
+            usage(
+                format!("`{}` has no `provider_schemas`", file.name()),
+                "run `tofu init`, then save the output of `tofu providers schema -json`",
+            )
         })
     }
 
     fn check(&self, from: Notation) -> Result<(), Diagnostics> {
-        let usage = |message: &str, hint: &str| {
-            Err(Diagnostic::error("usage", message).hint(hint.to_owned()).into())
-        };
         if from == Notation::Hcl && self.to == Notation::Hcl {
-            return usage("the file is already HCL", "use `strata fmt` to format it");
+            return Err(usage("the file is already HCL", "use `strata fmt` to format it"));
         }
         if !self.blocks.is_empty() && self.to != Notation::Hcl {
-            return usage("`--blocks` requires `--to hcl`", "remove `--blocks`");
+            return Err(usage("`--blocks` requires `--to hcl`", "remove `--blocks`"));
         }
         if self.schema.is_some() && self.dialect() != Some(Dialect::Terraform) {
-            return usage("`--schema` is for Terraform's modules", "add `--for terraform`");
+            return Err(usage("`--schema` is for Terraform's modules", "add `--for terraform`"));
         }
         Ok(())
     }
@@ -152,44 +150,32 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let from = args.notation()?;
     args.check(from)?;
     let sources = SourceMap::default();
-    let conversion = match args.conversion(from, &sources) {
-        Ok(conversion) => conversion,
-        Err(errors) => return Ok(report.errors(&errors, &sources)),
-    };
-    let bytes = match input::bytes(&args.file) {
-        Ok(bytes) => bytes,
-        Err(error) => {
-            report.show(&(*error).into(), &sources);
-            return Ok(Status::Operational);
+    let conversion =
+        args.conversion(from, &sources).map_err(|errors| report.errors(&errors, &sources))?;
+    let bytes = input::bytes(&args.file).map_err(|error| {
+        report.show(&(*error).into(), &sources);
+        Status::Operational
+    })?;
+    let style = Style::of_stdout(global);
+    let document = read::value(&args.file, bytes, (from, args.to), &conversion, &sources);
+    let text = document.and_then(|document| {
+        report.show(&document.warnings, &sources);
+        match args.to {
+            Notation::Json => output::value(&document.value, Format::Json, style),
+            Notation::Yaml => output::value(&document.value, Format::Yaml, style),
+            Notation::Hcl => conversion.write_hcl(&document.value).map(|written| {
+                report.show(&written.notes, &sources);
+                written.value
+            }),
         }
-    };
-    let mut out = io::stdout().lock();
-    let style = Style { pretty: out.is_terminal(), color: global.colors(&out) };
-    let text = read::value(&args.file, bytes, (from, args.to), &conversion, &sources).and_then(
-        |document| {
-            report.show(&document.warnings, &sources);
-            match args.to {
-                Notation::Json => output::value(&document.value, Format::Json, style),
-                Notation::Yaml => output::value(&document.value, Format::Yaml, style),
-                Notation::Hcl => conversion.write_hcl(&document.value).map(|written| {
-                    report.show(&written.notes, &sources);
-                    written.value
-                }),
-            }
-        },
-    );
-    match text {
-        Ok(text) => {
-            out.write_all(text.as_bytes())?;
-            out.flush()?;
-            if args.to == Notation::Hcl && !parse_body(text).errors().is_empty() {
-                report.show(&no_file().into(), &sources);
-            }
-            Ok(Status::Success)
-        }
-        Err(errors) => {
-            report.show(&errors, &sources);
-            Ok(Status::Invalid)
-        }
+    });
+    let text = text.map_err(|errors| {
+        report.show(&errors, &sources);
+        Status::Invalid
+    })?;
+    output::write(&text)?;
+    if args.to == Notation::Hcl && !parse_body(text).errors().is_empty() {
+        report.show(&no_file().into(), &sources);
     }
+    Ok(Status::Success)
 }

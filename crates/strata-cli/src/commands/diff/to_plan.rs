@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::Diagnostic;
 use strata_repository::{DiffRequest, Settings};
 use strata_site::records::list as list_of;
 use strata_workspace::Sites;
@@ -28,13 +28,10 @@ pub(super) fn list(
     if let Some((site, errors)) = review.failures.first() {
         return Ok(report.errors(errors, site.sources()));
     }
-    let commands = match review.commands() {
-        Ok(commands) => commands,
-        Err(errors) => {
-            report.show(&errors, &SourceMap::default());
-            return Ok(Status::Operational);
-        }
-    };
+    let commands = review.commands().map_err(|errors| {
+        report.show_plain(errors);
+        Status::Operational
+    })?;
     if args.format.is_json() {
         let records = commands.iter().map(|command| command.record.clone());
         output::print(&list_of(records), output::Format::Json, global)?;
@@ -53,7 +50,7 @@ pub(super) fn list(
         notes.extend(result.diff.notes());
         let not_read = result.diff.not_read_in_words(global.verbose);
         notes.extend(not_read.map(|words| Diagnostic::info("diff-unread", words)));
-        report.show(&notes, &SourceMap::default());
+        report.show_plain(notes);
     }
     Ok(Status::Success)
 }

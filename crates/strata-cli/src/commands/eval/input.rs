@@ -20,6 +20,7 @@ use super::{Args, explain};
 use crate::evaluation::{Context, Place, Text, begins_body, compile, json_body, native_body};
 use crate::input::{self, Notation};
 use crate::output::derivation::Step;
+use crate::report::usage;
 
 pub(super) struct Input {
     file: Arc<SourceFile>,
@@ -93,8 +94,8 @@ impl Input {
         context: &mut Context,
     ) -> Result<Vec<Step>, Diagnostics> {
         if self.directory.is_some() {
-            let error = Diagnostic::error("usage", "`--explain` needs an expression, not a file");
-            return Err(error.hint("for example: strata eval --explain local.name").into());
+            let message = "`--explain` needs an expression, not a file";
+            return Err(usage(message, "for example: strata eval --explain local.name"));
         }
         let expression = compile(&self.text.parse(self.file.text()), &self.file)?;
         explain::steps(self.file.text(), &expression, reveal, context)

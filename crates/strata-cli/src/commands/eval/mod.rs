@@ -107,20 +107,20 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let shown = args.result(&sources, &mut messages);
     report.show(&messages, &sources);
     report.list_files(global.verbose, &sources);
+    let shown = shown.map_err(|errors| {
+        report.show(&errors, &sources);
+        status_of(&errors)
+    })?;
     let text = match shown {
-        Ok(Shown::Value(value)) => {
+        Shown::Value(value) => {
             if !(messages.has_errors() && args.format().is_bare()) {
                 output::print(&value, args.format(), global)?;
             }
             return Ok(status_of(&messages));
         }
-        Ok(Shown::Type(text)) => text + "\n",
-        Ok(Shown::Steps(steps)) => {
+        Shown::Type(text) => text + "\n",
+        Shown::Steps(steps) => {
             derivation::text(&steps, global.verbose, global.colors(&io::stdout()))
-        }
-        Err(errors) => {
-            report.show(&errors, &sources);
-            return Ok(status_of(&errors));
         }
     };
     terminal::show_text(&text, global)?;

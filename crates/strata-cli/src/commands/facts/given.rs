@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_ccm::Document;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_facts::built_in_facts;
 use strata_merge::{Lists, NoLog, Strategy};
 use strata_repository::Settings;
@@ -14,6 +14,7 @@ use strata_value::{Key, Map, Value};
 use super::host::{FactsFile, HostArgs, Subject};
 use crate::commands::render::Purpose;
 use crate::hosts::nested;
+use crate::report::usage;
 
 #[derive(clap::Args, Clone, Debug)]
 pub(in crate::commands) struct FactArgs {
@@ -218,8 +219,8 @@ fn over(lower: Map, higher: Map, lists: Lists) -> Result<Map, Diagnostics> {
     match strata_merge::merge(&Strategy::Overlay(lists), &layers, &mut NoLog) {
         Ok(merged) => Ok(merged.as_ref().and_then(Value::as_map).cloned().unwrap_or_default()),
         Err(why) => {
-            let error = Diagnostic::error("usage", format!("cannot merge the facts: {why}"));
-            Err(error.hint("reduce the nesting of the facts").into())
+            let message = format!("cannot merge the facts: {why}");
+            Err(usage(message, "reduce the nesting of the facts"))
         }
     }
 }
@@ -242,9 +243,10 @@ pub(super) fn is_fact(word: &str) -> bool {
 fn fact(word: &str) -> Result<(Key, Value), Diagnostics> {
     match word.split_once(['=', ':']) {
         Some((name, value)) => Ok((Key::new(name), Value::string(value))),
-        None => Err(Diagnostic::error("usage", format!("`{word}` is not a fact"))
-            .hint("write a name and a value, for example `role=db`; only one query is allowed")
-            .into()),
+        None => Err(usage(
+            format!("`{word}` is not a fact"),
+            "write a name and a value, for example `role=db`; only one query is allowed",
+        )),
     }
 }
 

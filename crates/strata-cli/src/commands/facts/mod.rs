@@ -48,13 +48,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
     let loaded = args.given.sources().replaced(words, &sources, &mut warnings);
-    let facts = match loaded.and_then(|facts| args.single.over(facts.values)) {
-        Ok(facts) => Value::map(facts),
-        Err(errors) => {
-            report.show(&errors, &sources);
-            return Ok(Status::of_errors(&errors, &["io"]));
-        }
-    };
+    let facts = loaded.and_then(|facts| args.single.over(facts.values));
+    let facts = Value::map(facts.map_err(|errors| report.errors(&errors, &sources))?);
     report.show(&warnings, &sources);
     report.list_files(global.verbose, &sources);
     let shown = match query {

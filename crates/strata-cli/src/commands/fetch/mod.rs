@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_fetch::{Cache, FETCH};
 use strata_kind_project::Project;
 use strata_kind_puppet::repository::PuppetSite;
@@ -20,7 +20,7 @@ use strata_repository::Settings;
 use strata_workspace::{Sites, Workspace};
 
 use crate::global::Global;
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 use crate::tree::TreeOptions;
 use crate::{directories, interrupt};
 
@@ -84,8 +84,8 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     let Some(cache) = directories::cache().map(Cache::new) else {
-        let error = Diagnostic::error("usage", "cannot find a directory for the cache");
-        return Err(Diagnostics::from(error.hint("set `HOME` or `XDG_CACHE_HOME`")).into());
+        let message = "cannot find a directory for the cache";
+        return Err(usage(message, "set `HOME` or `XDG_CACHE_HOME`").into());
     };
     // If this fails, a signal may leave a harmless temporary file in the cache.
     let _ = interrupt::finish_files();
@@ -104,15 +104,15 @@ pub(crate) fn run(
         return Ok(status);
     }
     if args.modules.update {
-        let error = Diagnostic::error("usage", "`--update` is only for a layered project");
-        return Err(Diagnostics::from(error.hint("change the versions in the Puppetfile")).into());
+        let message = "`--update` is only for a layered project";
+        return Err(usage(message, "change the versions in the Puppetfile").into());
     }
     if has_own_stacks || (if_any || own_kind.is_some()) && !context.may_have_puppet_modules() {
         return match (context.fetch_for_stacks(!if_any)?, own_kind) {
             (None, Some(kind)) if !if_any => {
                 let message = format!("Strata fetches nothing for {}", kind.title);
                 let hint = "in a script, use `fetch modules --if-any`";
-                Err(Diagnostics::from(Diagnostic::error("usage", message).hint(hint)).into())
+                Err(usage(message, hint).into())
             }
             (status, _) => Ok(status.unwrap_or(Status::Success)),
         };
@@ -145,9 +145,9 @@ pub(crate) fn run(
             Ending::Done(failed) => status = failed,
             Ending::NothingToAsk(error) if has_asked => {
                 let severity = strata_diagnostics::Severity::Note;
-                context.show(Diagnostic { severity, code: FETCH, ..*error });
+                context.report.show_plain(Diagnostic { severity, code: FETCH, ..*error });
             }
-            Ending::NothingToAsk(error) => context.show(*error),
+            Ending::NothingToAsk(error) => context.report.show_plain(*error),
         }
     }
     Ok(status)
@@ -194,11 +194,8 @@ impl Context<'_> {
     fn workspace(&self) -> Result<Workspace, Diagnostics> {
         let mut options = self.args.tree.plain();
         if Project::named_in(self.site).is_some() {
-            let error = Diagnostic::error(
-                "usage",
-                "`strata fetch` is only for a Hiera tree or a layered project",
-            );
-            return Err(error.hint("to gather facts, use `strata deploy --save-facts`").into());
+            let message = "`strata fetch` is only for a Hiera tree or a layered project";
+            return Err(usage(message, "to gather facts, use `strata deploy --save-facts`"));
         }
         // The site file may name a directory of facts that only this command will write.
         options.facts = Some(PathBuf::new());
@@ -218,10 +215,6 @@ impl Context<'_> {
 
     fn out(&self) -> Option<&Path> {
         self.args.out.as_deref()
-    }
-
-    fn show(&self, diagnostic: Diagnostic) {
-        self.report.show(&diagnostic.into(), &SourceMap::default());
     }
 
     fn say(&self, line: &str) -> io::Result<()> {

@@ -17,7 +17,7 @@ use strata_puppet::dependencies::{
 use super::{Context, Ending};
 use crate::output::brief::first_of;
 use crate::remote::variable;
-use crate::report::{Failure, Status};
+use crate::report::{Failure, Status, usage};
 
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Modules")]
@@ -78,23 +78,23 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
         return Ok(Ending::NothingToAsk(error.hint(hint).into()));
     }
     if homes.len() > 1 && context.out().is_some() {
-        let error = Diagnostic::error("usage", "`--out-dir` takes the modules of one environment");
-        return Err(Diagnostics::from(error.hint("choose it with `--environment`")).into());
+        let message = "`--out-dir` takes the modules of one environment";
+        return Err(usage(message, "choose it with `--environment`").into());
     }
     let mut tally = Tally::default();
     for (home, listed) in homes {
         let file = clean(&home.join(listed.file).slashed());
         if let Some(error) = syntax_error(&home, &file) {
-            context.show(error);
+            context.report.show_plain(error);
             tally.has_failed = true;
         }
         for unread in &listed.unread {
             let message = format!("{file}:{}: {}", unread.line, unread.reason);
             let hint = "install such modules by other means; Strata fetches the rest";
-            context.show(Diagnostic::warning(FETCH, message).hint(hint));
+            context.report.show_plain(Diagnostic::warning(FETCH, message).hint(hint));
         }
         if let Some(warning) = context.out().and_then(|out| left_over(out, &listed)) {
-            context.show(warning);
+            context.report.show_plain(warning);
         }
         let mut wanted = Wanted::default();
         for module in listed.modules {
@@ -121,7 +121,7 @@ fn syntax_error(home: &Path, file: &str) -> Option<Diagnostic> {
 pub(super) fn warn_of_other_versions(context: &Context<'_>) -> Result<(), Failure> {
     for report in context.workspace()?.take_warnings() {
         for warning in report.diagnostics().iter().filter(|it| it.code == "site-module-version") {
-            context.show(warning.clone());
+            context.report.show_plain(warning.clone());
         }
     }
     Ok(())
@@ -230,7 +230,7 @@ impl Wanted {
                 Err(error) => {
                     let error = asker.explain(*error);
                     tally.has_failed |= error.severity == Severity::Error;
-                    context.show(error);
+                    context.report.show_plain(error);
                 }
             }
         }

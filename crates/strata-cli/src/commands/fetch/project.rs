@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, count};
+use strata_diagnostics::{Diagnostic, Severity, SourceMap, count};
 use strata_fetch::modules::{Servers, usual_revisions};
 use strata_kind_project::{ModuleLocker, Project};
 use strata_manifest::{Lock, outline};
@@ -13,7 +13,7 @@ use strata_repository::Settings;
 
 use super::{Context, Part};
 use crate::compiling::show;
-use crate::report::{Failure, Status, one_line};
+use crate::report::{Failure, Status, one_line, usage};
 
 /// Returns the configuration of the site file, or else the working directory if it has HCL and lists no Puppet modules.
 pub(super) fn root_module(site: &Settings) -> Option<PathBuf> {
@@ -29,9 +29,8 @@ pub(super) fn root_module(site: &Settings) -> Option<PathBuf> {
 pub(super) fn fetch(context: &Context<'_>, root_module: &Path) -> Result<Status, Failure> {
     let Context { args, report, .. } = context;
     if args.part == Some(Part::Hosts) {
-        let error = Diagnostic::error("usage", "`strata fetch hosts` is only for a Hiera tree");
-        let error = error.hint("to gather facts, use `strata deploy --save-facts`");
-        return Err(Diagnostics::from(error).into());
+        let hint = "to gather facts, use `strata deploy --save-facts`";
+        return Err(usage("`strata fetch hosts` is only for a Hiera tree", hint).into());
     }
     if context.out().is_some() {
         return Err(strata_repository::only_for_hiera("`--out-dir`").into());
@@ -75,7 +74,7 @@ fn fetch_revisions(context: &Context<'_>, locker: &ModuleLocker<'_>, home: &Path
         if let Err(error) = locker.fetch_revision(&revision) {
             let severity = if named.is_empty() { Severity::Warning } else { Severity::Error };
             let note = format!("for the revision `{}`", one_line(&revision));
-            context.show(Diagnostic { severity, ..error.note(note) });
+            context.report.show_plain(Diagnostic { severity, ..error.note(note) });
             is_complete &= named.is_empty();
         }
     }

@@ -13,7 +13,7 @@ use crate::files::{self, Search};
 use crate::global::Global;
 use crate::input;
 use crate::interrupt;
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 
 use file::{Outcome, Shown, Wanted};
 
@@ -116,9 +116,8 @@ impl Run<'_> {
     /// Echoes input that cannot be formatted, so that an editor loses nothing.
     fn standard_input(mut self) -> Result<Status, Failure> {
         if self.args.paths.len() > 1 {
-            let error = Diagnostic::error("usage", "`-` cannot be combined with other paths")
-                .hint("format standard input and files in two runs");
-            return Err(Failure::Usage(error.into()));
+            let message = "`-` cannot be combined with other paths";
+            return Err(usage(message, "format standard input and files in two runs").into());
         }
         let name = STANDARD_INPUT.1;
         let sources = SourceMap::default();

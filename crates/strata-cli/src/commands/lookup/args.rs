@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostics;
 use strata_hiera::Detail;
 use strata_kind_project::compile;
 use strata_repository::lookup::LookupRequest;
@@ -18,6 +18,7 @@ use crate::global::{Global, MessageFormat};
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
 use crate::interrupt;
 use crate::output::{self, Format};
+use crate::report::usage;
 use crate::tree::TreeOptions;
 
 /// Look up keys for one host or environment, or for all
@@ -176,7 +177,7 @@ impl Args {
         } else {
             return Ok(());
         };
-        Err(Diagnostic::error("usage", message).hint(hint).into())
+        Err(usage(message, hint))
     }
 
     /// Whether to show the values that differ between the selected hosts.
@@ -283,9 +284,7 @@ impl Args {
         ];
         let given: Vec<&str> = deep_only.iter().filter(|(_, on)| *on).map(|(n, _)| *n).collect();
         if let (Some(flag), false) = (given.first(), self.merge.as_deref() == Some("deep")) {
-            return Err(Diagnostic::error("usage", format!("`{flag}` requires `--merge deep`"))
-                .hint("add `--merge deep`")
-                .into());
+            return Err(usage(format!("`{flag}` requires `--merge deep`"), "add `--merge deep`"));
         }
         let Some(merge) = self.merge.as_ref().filter(|_| !self.follows_code()) else {
             return Ok(None);

@@ -3,7 +3,6 @@
 use std::fmt::Write as _;
 use std::io;
 
-use strata_diagnostics::Diagnostic;
 use strata_site::records::{self, Field, list, number, record};
 use strata_site::{Row, State};
 use strata_value::{Marks, Value};
@@ -14,7 +13,7 @@ use super::explain::Explainer;
 use super::{Args, variables};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
-use crate::report::{Failure, Report, Status, one_line};
+use crate::report::{Failure, Report, Status, one_line, usage};
 use crate::{output, terminal};
 
 pub(super) fn run(
@@ -24,10 +23,8 @@ pub(super) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     if let Some(option) = args.single_host_option() {
-        let error = Diagnostic::error("usage", format!("`--hosts` cannot be used with `{option}`"));
-        return Err(Failure::Usage(
-            error.hint("look up one key, or select one host with `--node`").into(),
-        ));
+        let message = format!("`--hosts` cannot be used with `{option}`");
+        return Err(usage(message, "look up one key, or select one host with `--node`").into());
     }
     let mut status = Status::NotFound;
     let mut fields = JoinedFields::default();

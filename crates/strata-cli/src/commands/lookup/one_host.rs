@@ -17,7 +17,7 @@ use crate::global::Global;
 use crate::layers;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
-use crate::terminal::{self, Lines, Screen};
+use crate::terminal;
 
 struct Printer<'a> {
     args: &'a Args,
@@ -35,36 +35,25 @@ pub(super) fn run(
 ) -> Result<Status, Failure> {
     let failed = |errors: Diagnostics| {
         report.show(&errors, workspace.sources());
-        Ok(LookupStatus::of_errors(&errors).into())
+        Failure::Shown(LookupStatus::of_errors(&errors).into())
     };
     let host = || workspace.one_host(args.single_host_option().unwrap_or("--node"));
-    let (facts, warnings) = match report.while_asking(workspace, "finding the host", host) {
-        Ok(host) => host,
-        Err(errors) => return failed(errors),
-    };
+    let (facts, warnings) =
+        report.while_asking(workspace, "finding the host", host).map_err(failed)?;
     report.show(&warnings, workspace.sources());
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
     report.may_go_on()?;
-    let request = match args.for_one_host(global) {
-        Ok(request) => request,
-        Err(errors) => return failed(errors),
-    };
-    match workspace.lookup(&facts, &request) {
-        Ok(lookup) => {
-            Printer { args, global, report, workspace, host: &lookup.host }.print(&lookup)?;
-            Ok(lookup.status(&request).into())
-        }
-        Err(errors) => failed(errors),
-    }
+    let request = args.for_one_host(global).map_err(failed)?;
+    let lookup = workspace.lookup(&facts, &request).map_err(failed)?;
+    Printer { args, global, report, workspace, host: &lookup.host }.print(&lookup)?;
+    Ok(lookup.status(&request).into())
 }
 
 impl Printer<'_> {
     fn print(&self, lookup: &Lookup) -> Result<(), Failure> {
-        for warnings in self.workspace.take_warnings() {
-            self.report.show(warnings.diagnostics(), warnings.sources());
-        }
+        self.report.show_warnings(self.workspace);
         self.show(&lookup.warnings);
         self.show(&lookup.errors);
         // A script must not get a value that a warning puts in doubt.
@@ -119,11 +108,9 @@ impl Printer<'_> {
             (Key::new(key.as_str()), redacted_as(value, revealed, SENSITIVE))
         };
         let value = Value::map(found.iter().map(entry).collect::<Map>());
-        let mut screen = Screen::new(self.global, Lines::Verbatim);
         let is_settings = self.workspace.about().is_plain;
         let blame = if is_settings { output::settings::blame } else { output::blame::text };
-        screen.write_all(blame(&value, &self.host.sources, self.global).as_bytes())?;
-        Ok(screen.finish()?)
+        terminal::show_data(&blame(&value, &self.host.sources, self.global), self.global)
     }
 
     fn revealed(&self) -> Marks {
@@ -154,7 +141,8 @@ impl Printer<'_> {
                 std::io::stdout().write_all(text.as_bytes())?;
             }
             Format::Yaml if about.is_plain => {
-                output::settings::print_yaml(shown, &self.host.sources, self.global)?;
+                let text = output::settings::yaml(shown, &self.host.sources);
+                terminal::show_data(&text, self.global)?;
             }
             format => output::print(shown, format, self.global)?,
         }

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write as _};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_repository::hosts::{is_fleet, is_stream};
 use strata_repository::{Select, Settings};
 use strata_server::{Address, Checkout, Route};
@@ -12,7 +12,7 @@ use super::Args;
 use crate::browser;
 use crate::commands::serve::background;
 use crate::commands::serve::registry::Record;
-use crate::report::{Failure, Report, Status, one_line};
+use crate::report::{Failure, Report, Status, one_line, usage};
 
 pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let workspace = args.sites(site)?.swap_remove(0);
@@ -30,14 +30,11 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
     let site_id = Checkout::id_of(&*Workspace::find(site, &options)?)?;
     let server = match Record::find(&site_id) {
         Some(running) => running,
-        None => match background::start(report) {
-            Ok(started) => started,
-            Err(status) => return Ok(status),
-        },
+        None => background::start(report)?,
     };
     let address = address(args, &workspace, &server);
     if let Some((error, status)) = refusal(&server, &address) {
-        report.show(&error.into(), &SourceMap::default());
+        report.show_plain(error);
         return Ok(status);
     }
     let url = server.url(&address);
@@ -56,7 +53,7 @@ fn check(args: &Args, workspace: &Workspace) -> Result<(), Diagnostics> {
     } else {
         return Ok(());
     };
-    Err(Diagnostic::error("usage", message).hint(hint).into())
+    Err(usage(message, hint))
 }
 
 /// Chooses the page that shows what the same lookup would print.

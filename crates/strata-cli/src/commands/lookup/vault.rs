@@ -2,11 +2,12 @@
 
 use std::fs;
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostics;
 use strata_fetch::vault::{IGNORE, Server, Vault};
 
 use crate::directories;
 use crate::remote::variable;
+use crate::report::usage;
 
 /// Returns `None` if the levels of Vault stay unknown. It reads the settings of the `vault` command.
 pub(super) fn open(is_wanted: bool) -> Result<Option<Vault>, Diagnostics> {
@@ -17,13 +18,12 @@ pub(super) fn open(is_wanted: bool) -> Result<Option<Vault>, Diagnostics> {
     if !is_wanted {
         return Ok(None);
     }
-    let missing = |message: &str, hint: &str| Diagnostic::error("usage", message).hint(hint);
     let saved = || fs::read_to_string(directories::home()?.join(".vault-token")).ok();
     let address = variable("VAULT_ADDR").ok_or_else(|| {
-        missing("`--vault` needs `VAULT_ADDR`", "set it; the address in hiera.yaml gets no token")
+        usage("`--vault` needs `VAULT_ADDR`", "set it; the address in hiera.yaml gets no token")
     })?;
     let token = token.or_else(saved).ok_or_else(|| {
-        missing("`--vault` needs a token", "run `vault login`, or set `VAULT_TOKEN`")
+        usage("`--vault` needs a token", "run `vault login`, or set `VAULT_TOKEN`")
     })?;
     let namespace = variable("VAULT_NAMESPACE");
     let mut server = Server { address, token, namespace, ..Server::default() };

@@ -9,7 +9,6 @@ mod template;
 mod world;
 
 use std::ffi::OsStr;
-use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -69,11 +68,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     report.list_files(global.verbose, &sources);
     match rendering {
         Ok(Rendering::Manifest(value)) => output::print(&value, Format::Yaml, global)?,
-        Ok(Rendering::Text(text)) => {
-            let mut out = io::stdout().lock();
-            out.write_all(text.as_bytes())?;
-            out.flush()?;
-        }
+        Ok(Rendering::Text(text)) => output::write(&text)?,
         Err(errors) => {
             report.show(&errors, &sources);
             // A failed read inside a template has a template error code, but is operational.

@@ -2,13 +2,14 @@
 
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostics;
 use strata_repository::Settings;
 
 use crate::commands::facts::HostArgs;
 use crate::hosts::FactOptions;
 use crate::output::Format;
 use crate::remote;
+use crate::report::usage;
 
 /// Resolve a Choria CCM data document
 ///
@@ -89,11 +90,10 @@ impl Args {
 
     pub(crate) fn source(&self) -> Result<String, Diagnostics> {
         let of_environment = || std::env::var("HIERA_INPUT").ok().filter(|name| !name.is_empty());
-        self.source.clone().or_else(of_environment).ok_or_else(|| {
-            Diagnostic::error("usage", "no document given")
-                .hint("pass a file, or `-` for standard input")
-                .into()
-        })
+        self.source
+            .clone()
+            .or_else(of_environment)
+            .ok_or_else(|| usage("no document given", "pass a file, or `-` for standard input"))
     }
 
     /// `--yaml` wins over `--env`.

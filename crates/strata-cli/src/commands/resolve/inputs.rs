@@ -10,6 +10,7 @@ use super::args::Args;
 use crate::commands::facts::{FactSources, Gathering, HostFacts};
 use crate::input;
 use crate::output::brief::first_of;
+use crate::report::usage;
 
 /// `--data` replaces keys of `--data-file`.
 pub(super) fn overrides(
@@ -33,9 +34,10 @@ pub(super) fn overrides(
 fn entry(pair: &str) -> Result<(Key, Value), Diagnostics> {
     match pair.split_once('=') {
         Some((key, value)) => Ok((Key::new(key), Value::text(value))),
-        None => Err(Diagnostic::error("usage", format!("`--data {pair}` has no value"))
-            .hint(format!("write `--data {pair}=VALUE`"))
-            .into()),
+        None => Err(usage(
+            format!("`--data {pair}` has no value"),
+            format!("write `--data {pair}=VALUE`"),
+        )),
     }
 }
 

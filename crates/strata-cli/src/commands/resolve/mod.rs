@@ -4,8 +4,6 @@ mod args;
 mod explain;
 mod inputs;
 
-use std::io::{self, Write as _};
-
 use strata_ccm::document::{
     Document, Quoting, Trace, env, nothing_found, plain_data, put_over, query, whole_numbers,
 };
@@ -33,10 +31,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         explain(args, global, trace, result.as_ref().ok(), &sources)?;
     }
     match result {
-        Ok(data) if trace.is_none() => match print(args, global, report, &data) {
-            Ok(()) => Ok(Status::Success),
-            Err(failure) => Err(failure),
-        },
+        Ok(data) if trace.is_none() => print(args, global, report, &data).map(|()| Status::Success),
         Ok(_) => Ok(Status::Success),
         Err(mut errors) => {
             errors.sort();
@@ -107,7 +102,7 @@ fn print(args: &Args, global: Global, report: &Report, data: &Value) -> Result<(
             if found.is_null()
                 && let Some(warning) = nothing_found(&data, path)
             {
-                report.show(&warning.into(), &SourceMap::default());
+                report.show_plain(warning);
             }
             found
         }
@@ -118,9 +113,10 @@ fn print(args: &Args, global: Global, report: &Report, data: &Value) -> Result<(
         Form::Common(format) => format,
     };
     let data = output::as_data(&data, Marks::NONE, format)?;
+    let assignments = |quoting| Ok(output::write(&env(&data, &args.env_prefix, quoting)?)?);
     match args.form() {
-        Form::Env => write(&env(&data, &args.env_prefix, Quoting::None)?),
-        Form::Common(Format::Env) => write(&env(&data, &args.env_prefix, Quoting::Shell)?),
+        Form::Env => assignments(Quoting::None),
+        Form::Common(Format::Env) => assignments(Quoting::Shell),
         Form::Common(Format::Yaml) => output::print(&plain_data(&data), Format::Yaml, global),
         Form::Common(format) => output::print(&whole_numbers(&plain_data(&data)), format, global),
     }
@@ -139,11 +135,4 @@ fn explain(
     }
     let Form::Common(format) = args.form() else { return Ok(()) };
     output::print(&explain::data(trace, data.as_ref(), sources), format, global)
-}
-
-fn write(text: &str) -> Result<(), Failure> {
-    let mut out = io::stdout().lock();
-    out.write_all(text.as_bytes())?;
-    out.flush()?;
-    Ok(())
 }

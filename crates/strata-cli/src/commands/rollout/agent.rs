@@ -17,7 +17,7 @@ use crate::commands::apply::lines::shown;
 use crate::commands::render::{Outside, environ};
 use crate::global::{Global, MessageFormat};
 use crate::remote::variable;
-use crate::report::{Report, Status};
+use crate::report::{Report, Status, usage};
 use crate::{input, interrupt};
 
 /// The agent logs to standard error.
@@ -45,8 +45,7 @@ impl AgentArgs {
     ) -> Result<Status, Diagnostics> {
         let state = HostState::new(self.root.as_deref())?;
         if (self.pause.is_some() || self.resume) && state.is_personal() && !state.has_agent() {
-            let error = Diagnostic::error("usage", "only root can pause or resume this host");
-            return Err(error.hint("use `sudo`").into());
+            return Err(usage("only root can pause or resume this host", "use `sudo`"));
         }
         if let Some(reason) = &self.pause {
             let user = ["SUDO_USER", "USER", "LOGNAME"].into_iter().find_map(variable);

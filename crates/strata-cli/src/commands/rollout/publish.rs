@@ -24,27 +24,21 @@ pub(crate) fn run(
     let sources = Arc::new(SourceMap::default());
     let published = args.publish(site, &sources, global, report);
     report.list_files(global.verbose, &sources);
-    match published {
-        Ok(Ok(published)) => {
-            let status =
-                if published.problems.has_errors() { Status::Found } else { Status::Success };
-            let printed = print_result(status, |out| {
-                if !global.quiet {
-                    for line in summary(&published, global) {
-                        writeln!(out, "{}", shown("", &line, false))?;
-                    }
-                }
-                Ok(())
-            });
-            report.show(&published.problems, &sources);
-            printed
+    let published = published.map_err(|errors| {
+        report.show(&errors, &sources);
+        status_of(&errors)
+    })??;
+    let status = if published.problems.has_errors() { Status::Found } else { Status::Success };
+    let printed = print_result(status, |out| {
+        if !global.quiet {
+            for line in summary(&published, global) {
+                writeln!(out, "{}", shown("", &line, false))?;
+            }
         }
-        Ok(Err(status)) => Ok(status),
-        Err(errors) => {
-            report.show(&errors, &sources);
-            Ok(status_of(&errors))
-        }
-    }
+        Ok(())
+    });
+    report.show(&published.problems, &sources);
+    printed
 }
 
 impl PublishArgs {

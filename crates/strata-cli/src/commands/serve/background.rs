@@ -6,7 +6,7 @@ use std::process::Command;
 use std::time::Duration;
 use std::{env, thread};
 
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::Diagnostic;
 use strata_repository::Settings;
 use strata_server::Access;
 use strata_workspace::Options;
@@ -37,16 +37,10 @@ pub(crate) fn is_server() -> bool {
 /// It prints only its record, into a pipe to the process that started it. So the token is in no list
 /// of arguments, which all users could read.
 pub(crate) fn run(site: &Settings, options: &Options, report: &Report) -> Result<Status, Failure> {
-    let token = match random_word() {
-        Ok(token) => token,
-        Err(error) => return Ok(cannot_start(&error, report)),
-    };
+    let token = random_word().map_err(|error| cannot_start(&error, report))?;
     let access = Access::loopback().with_path_token(&token);
     let addresses = [DEFAULT_ADDRESS, SocketAddr::new(DEFAULT_ADDRESS.ip(), 0)];
-    let server = match Server::start(site, options, &addresses, access, Some(token), report) {
-        Ok(server) => server,
-        Err(status) => return Ok(status),
-    };
+    let server = Server::start(site, options, &addresses, access, Some(token), report)?;
     writeln!(io::stdout(), "{}", server.record.line())?;
     Ok(server.follow(Duration::from_secs(60 * IDLE_MINUTES)))
 }
@@ -58,7 +52,7 @@ pub(crate) fn start(report: &Report) -> Result<Record, Status> {
             let message = format!("started the explorer as process {process_id}");
             let note = Diagnostic::info("serve-ready", message)
                 .note(format!("it ends after {IDLE_MINUTES} minutes without an open page"));
-            report.show(&note.into(), &SourceMap::default());
+            report.show_plain(note);
             Ok(record)
         }
         Ok(Launch::Ended { exit_code, messages }) => {
@@ -73,7 +67,7 @@ pub(crate) fn start(report: &Report) -> Result<Record, Status> {
 fn cannot_start(error: &io::Error, report: &Report) -> Status {
     let message = format!("cannot start the explorer: {error}");
     let error = Diagnostic::error("serve-open", message).hint("run `strata serve` first");
-    report.show(&error.into(), &SourceMap::default());
+    report.show_plain(error);
     Status::Operational
 }
 

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_repository::{Settings, Watcher};
 use strata_server::{Access, Checkout, Explorer};
 use strata_workspace::{Options, Sites, Workspace, load_settings};
@@ -56,21 +56,10 @@ struct Server<'r> {
 }
 
 pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
-    let (access, path_token) = match args.access.access() {
-        Ok(access) => access,
-        Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
-    };
-    let server = match Server::start(
-        site,
-        &args.fleet.plain()?,
-        &[args.access.listen],
-        access,
-        path_token,
-        report,
-    ) {
-        Ok(server) => server,
-        Err(status) => return Ok(status),
-    };
+    let (access, path_token) =
+        args.access.access().map_err(|errors| report.errors(&errors, &SourceMap::default()))?;
+    let options = args.fleet.plain()?;
+    let server = Server::start(site, &options, &[args.access.listen], access, path_token, report)?;
     let base_path = args.access.base_path.as_deref().unwrap_or_default();
     let token = server.record.token.as_ref().map_or_default(|token| format!("/{token}"));
     let url = format!("http://{}{base_path}{token}/", server.record.address);
@@ -81,7 +70,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
     }
     let hosts = server.explorer.summary();
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
-    report.show(&ready.into(), &SourceMap::default());
+    report.show_plain(ready);
     Ok(server.follow(Duration::MAX))
 }
 
@@ -97,9 +86,8 @@ impl<'r> Server<'r> {
         path_token: Option<String>,
         report: &'r Report,
     ) -> Result<Self, Status> {
-        let show = |messages: &Diagnostics| report.show(messages, &SourceMap::default());
         let refused = |error: io::Error| {
-            show(&cannot_listen(addresses[0], &error).into());
+            report.show_plain(cannot_listen(addresses[0], &error));
             Status::Operational
         };
         let invalid = |errors: strata_diagnostics::Report| {
@@ -112,9 +100,9 @@ impl<'r> Server<'r> {
         // A port that is in use should fail before a large site is read.
         let listener = TcpListener::bind(addresses).map_err(refused)?;
         let address = reachable(listener.local_addr().map_err(refused)?);
-        let mut watcher = Watcher::new().map_err(|warning| show(&warning)).ok();
+        let mut watcher = Watcher::new().map_err(|warning| report.show_plain(warning)).ok();
         if let Some(watcher) = &mut watcher {
-            show(&watcher.add([Settings::path_in(&site.directory)]));
+            report.show_plain(watcher.add([Settings::path_in(&site.directory)]));
         }
         // The site file may have changed before it was watched.
         let sources = SourceMap::default();
@@ -123,7 +111,7 @@ impl<'r> Server<'r> {
         let sites = found.map_err(|errors| report.errors(&errors, &sources))?;
         if let (Some(watcher), Some(directory)) = (&mut watcher, sites.searched_directory(options))
         {
-            show(&watcher.add([directory.to_owned()]));
+            report.show_plain(watcher.add([directory.to_owned()]));
         }
         let explorer = Explorer::of_sites(&sites, access, |site| {
             report.while_asking(site, "reading the site", || read(site, watcher.as_mut(), report))
@@ -148,7 +136,7 @@ impl<'r> Server<'r> {
             };
             // A change can bring in files from outside the watched directories.
             if has_changed {
-                self.report.show(&watcher.add(self.explorer.paths()), &SourceMap::default());
+                self.report.show_plain(watcher.add(self.explorer.paths()));
             }
             let changed = watcher.wait(if may_have_new_sites { PAUSE } else { TICK });
             has_changed = !changed.is_empty();
@@ -192,7 +180,7 @@ fn read(
     report: &Report,
 ) -> Result<Checkout, strata_diagnostics::Report> {
     if let Some(watcher) = watcher {
-        report.show(&watcher.add(workspace.inputs()), &SourceMap::default());
+        report.show_plain(watcher.add(workspace.inputs()));
     }
     Checkout::of(workspace)
 }

@@ -71,19 +71,15 @@ pub(crate) fn run(
         audience: args.format.audience(),
         sops: args.reveal.then(|| Arc::new(compile::sops(interrupt::flag())) as _),
     };
-    let all = match report.while_asking(&sites.selected[0], "testing", || sites.test(&options)) {
-        // Freeing a large site takes time, and the program is about to end.
-        Ok(all) => &*all.leak(),
-        Err(errors) => return Ok(report.errors(errors.diagnostics(), errors.sources())),
-    };
+    let all = report.while_asking(&sites.selected[0], "testing", || sites.test(&options));
+    // Freeing a large site takes time, and the program is about to end.
+    let all = &*all.map_err(|errors| report.errors(errors.diagnostics(), errors.sources()))?.leak();
 
     let mut status = Status::Success;
     let mut results = Vec::new();
     for (site, Tested { tests, verdicts, fleet, selected, unchecked, repository, .. }) in all {
         let sources = site.sources();
-        for warnings in site.take_warnings() {
-            report.show(warnings.diagnostics(), warnings.sources());
-        }
+        report.show_warnings(site);
         if global.verbose {
             report.list_sorted([&**sources]);
         }

@@ -23,7 +23,7 @@ use crate::commands::apply::lines;
 use crate::compiling::show;
 use crate::global::Global;
 use crate::progress::Progress;
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 use crate::{directories, interrupt, remote};
 use compiler::Compiler;
 use print::Printer;
@@ -47,16 +47,12 @@ pub(crate) fn run(
     options.project = Some(identity.project());
     if !args.host.is_selected() && !root_module.exists() {
         let message = format!("cannot find the directory `{}`", root_module.display());
-        let error = Diagnostic::error("usage", message)
-            .hint("check the path; to name a host, pass `--node NAME`");
-        return Err(Failure::Usage(error.into()));
+        return Err(usage(message, "check the path; to name a host, pass `--node NAME`").into());
     }
     let sources = Arc::new(SourceMap::default());
+    let failed = |failure| show(failure, report, &sources);
     let opened = args.project.open(&args.host, args.servers.options(), &sources, report);
-    let project = match opened {
-        Ok(project) => project,
-        Err(failure) => return Ok(show(failure, report, &sources)),
-    };
+    let project = opened.map_err(failed)?;
     let facts = args.host.path(site)?;
     if args.save_facts {
         make_directory(facts.as_deref())?;
@@ -67,10 +63,7 @@ pub(crate) fn run(
         options.groups = finder.groups(site, &hosts, facts.as_deref(), &sources)?;
         Ok(hosts)
     });
-    let hosts = match found {
-        Ok(hosts) => hosts,
-        Err(failure) => return Ok(show(failure, report, &sources)),
-    };
+    let hosts = found.map_err(failed)?;
     if options.batch.is_some() || !options.groups.is_empty() || options.counts_unreachable {
         options.max_failures.get_or_insert(0);
     }
@@ -106,11 +99,8 @@ pub(crate) fn run(
     workers::for_each(&mut targets, args.jobs.into(), |target| compiler.settle_facts(target));
     let of_compiling = compiler.report(report);
     if let Some(pattern) = deployment.unused_pattern(&targets) {
-        let error =
-            Diagnostic::error("usage", format!("no resource of any host matches `{pattern}`"));
-        return Err(Failure::Usage(
-            error.hint("`strata catalog --node NAME` lists the ids").into(),
-        ));
+        let message = format!("no resource of any host matches `{pattern}`");
+        return Err(usage(message, "`strata catalog --node NAME` lists the ids").into());
     }
     count_warnings(&targets, report);
     if !args.yes || report.may_go_on().is_err() {
@@ -204,20 +194,16 @@ pub(crate) fn serve() -> Result<Status, Failure> {
 impl DeployArgs {
     fn options(&self) -> Result<DeployOptions, Diagnostics> {
         let mut options = DeployOptions::new(format!("strata {}", crate::VERSION));
-        options.ssh =
-            shlex::split(&self.ssh).filter(|words| !words.is_empty()).ok_or_else(|| {
-                Diagnostic::error("usage", "`--ssh` is not a command").hint("close its quotes")
-            })?;
+        let ssh = shlex::split(&self.ssh).filter(|words| !words.is_empty());
+        options.ssh = ssh.ok_or_else(|| usage("`--ssh` is not a command", "close its quotes"))?;
         for word in &mut options.ssh {
             // As in a shell.
             if let (Some(rest), Some(home)) = (word.strip_prefix("~/"), directories::home()) {
                 *word = home.join(rest).to_string_lossy().into_owned();
             }
         }
-        options.batch =
-            self.batch.as_deref().map(str::parse::<Batch>).transpose().map_err(|expected| {
-                Diagnostic::error("usage", "`--batch` is not valid").hint(expected)
-            })?;
+        let batch = self.batch.as_deref().map(str::parse::<Batch>).transpose();
+        options.batch = batch.map_err(|expected| usage("`--batch` is not valid", expected))?;
         options.max_failures = self.max_failures;
         options.counts_unreachable = self.stop_if_unreachable;
         options.programs.clone_from(&self.program);
@@ -241,8 +227,8 @@ fn accepted_host(name: &str, hosts: &[ProjectHost]) -> Result<String, Diagnostic
     if alike.iter().any(|host| host.name == name) {
         return Ok(name.to_owned());
     }
-    let error = Diagnostic::error("usage", format!("`{name}` is not one of the selected hosts"));
-    Err(error.hint("give `--accept-machine` the full name of one host").into())
+    let message = format!("`{name}` is not one of the selected hosts");
+    Err(usage(message, "give `--accept-machine` the full name of one host"))
 }
 
 fn make_directory(facts: Option<&Path>) -> Result<(), Diagnostics> {

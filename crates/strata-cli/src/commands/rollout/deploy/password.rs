@@ -3,11 +3,12 @@
 use std::fs;
 use std::process::{Command, Stdio};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostics;
 use strata_rollout::deploy::SudoPassword;
 use zeroize::Zeroizing;
 
 use crate::commands::rollout::SudoArgs;
+use crate::report::usage;
 
 impl SudoArgs {
     pub(super) fn password(&self) -> Result<Option<SudoPassword>, Diagnostics> {
@@ -31,11 +32,9 @@ impl SudoArgs {
         let password = text.and_then(|text| {
             SudoPassword::new(&Zeroizing::new(text)).ok_or_else(|| "it is empty".to_owned())
         });
-        password.map(Some).map_err(|why| {
-            Diagnostic::error("usage", format!("cannot get the password for `sudo`: {why}"))
-                .hint(hint)
-                .into()
-        })
+        password
+            .map(Some)
+            .map_err(|why| usage(format!("cannot get the password for `sudo`: {why}"), hint))
     }
 }
 

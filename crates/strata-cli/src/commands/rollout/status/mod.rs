@@ -6,12 +6,12 @@ mod host;
 use std::io::{self, Write};
 
 use serde_json::Value as Json;
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::SourceMap;
 use strata_repository::Settings;
 
 use super::{Format, StatusArgs, status_of};
 use crate::global::Global;
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, usage};
 use crate::terminal::{self, Lines};
 
 /// The state of a host or of a fleet.
@@ -35,18 +35,14 @@ pub(crate) fn run(
             fleet::read(args, address, site, &sources, report).map(|it| Box::new(it) as _)
         }
         None if args.host.is_selected() => {
-            let error = Diagnostic::error("usage", "only a fleet has hosts to select");
-            Err(error.hint("add `--from URL`").into())
+            Err(usage("only a fleet has hosts to select", "add `--from URL`"))
         }
         None => host::Host::read(args.root.as_deref()).map(|it| Box::new(it) as _),
     };
-    let state = match state {
-        Ok(state) => state,
-        Err(errors) => {
-            report.show(&errors, &sources);
-            return Ok(status_of(&errors));
-        }
-    };
+    let state = state.map_err(|errors| {
+        report.show(&errors, &sources);
+        status_of(&errors)
+    })?;
     let status = if state.needs_attention() { Status::Found } else { Status::Success };
     terminal::show(status, global, Lines::wrapped_if(args.format == Format::Text), |out| match args
         .format
