@@ -123,9 +123,8 @@ fn main() -> ExitCode {
     ));
     let Some(cli) = arguments::parse() else { return ExitCode::SUCCESS };
     let report = Report::new(cli.options.global);
-    let is_verbose = cli.options.global.verbose;
     let status = report.conclude(run(cli, &report));
-    if is_verbose {
+    if report.global.verbose {
         report.count_work();
     }
     status.into()
@@ -142,34 +141,34 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let site =
         site_file::load(&command, &sources).map_err(|errors| report.errors(&errors, &sources))?;
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     match command {
-        Command::Init(args) => commands::init::run(&args, global, report),
-        Command::Fetch(args) => commands::fetch::run(&args, &site, global, report),
-        Command::Merge(args) => commands::merge::run(&args, global, report),
-        Command::Fmt(args) => commands::fmt::run(&args, global, report),
-        Command::Convert(args) => commands::convert::run(&args, global, report),
+        Command::Init(args) => commands::init::run(&args, report),
+        Command::Fetch(args) => commands::fetch::run(&args, &site, report),
+        Command::Merge(args) => commands::merge::run(&args, report),
+        Command::Fmt(args) => commands::fmt::run(&args, report),
+        Command::Convert(args) => commands::convert::run(&args, report),
         Command::Edit(args) => commands::edit::run(&args, global, report),
-        Command::Query(args) => commands::query::run(&args, global, report),
-        Command::Eval(args) => commands::eval::run(&args, global, report),
-        Command::Console(args) => commands::console::run(&args, global, report),
+        Command::Query(args) => commands::query::run(&args, report),
+        Command::Eval(args) => commands::eval::run(&args, report),
+        Command::Console(args) => commands::console::run(&args, report),
         Command::Explain(args) => commands::explain::run(&args, global),
         Command::Lookup(args) if args.open => commands::lookup::open::run(&args, &site, report),
-        Command::Lookup(args) => commands::lookup::run(&args, &site, global, report),
-        Command::Search(args) => commands::search::run(&args, &site, global, report),
-        Command::Hosts(args) => commands::hosts::run(&args, &site, global, report),
-        Command::Catalog(args) => commands::catalog::run(&args, &site, global, report),
-        Command::Lint(args) => commands::lint::run(&args, &site, global, report),
-        Command::Diff(args) => commands::diff::run(&args, &site, global, report),
-        Command::Test(args) => commands::test::run(&args, &site, global, report),
+        Command::Lookup(args) => commands::lookup::run(&args, &site, report),
+        Command::Search(args) => commands::search::run(&args, &site, report),
+        Command::Hosts(args) => commands::hosts::run(&args, &site, report),
+        Command::Catalog(args) => commands::catalog::run(&args, &site, report),
+        Command::Lint(args) => commands::lint::run(&args, &site, report),
+        Command::Diff(args) => commands::diff::run(&args, &site, report),
+        Command::Test(args) => commands::test::run(&args, &site, report),
         Command::Serve(args) => commands::serve::run(&args, &site, report),
         Command::Lsp(_) => Ok(commands::lsp::run(report)),
-        Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
-        Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),
-        Command::Render(args) => commands::render::run(&args.in_site(&site)?, global, report),
-        Command::Validate(args) => commands::validate::run(&args.in_site(&site)?, global, report),
-        Command::Compile(args) => commands::compile::run(&args.in_site(&site)?, global, report),
-        Command::Bundle(args) => commands::bundle::run(&args, global, report),
+        Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, report),
+        Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, report),
+        Command::Render(args) => commands::render::run(&args.in_site(&site)?, report),
+        Command::Validate(args) => commands::validate::run(&args.in_site(&site)?, report),
+        Command::Compile(args) => commands::compile::run(&args.in_site(&site)?, report),
+        Command::Bundle(args) => commands::bundle::run(&args, report),
         Command::Completions(args) => commands::completions::run(&args),
         Command::Man(args) => commands::man::run(&args, report),
         Command::Version => {
@@ -188,20 +187,20 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         #[cfg(windows)]
         Command::Status(_) => Err(commands::apply::needs_unix("status")),
         #[cfg(unix)]
-        Command::Deploy(args) => commands::rollout::deploy::run(*args, &site, global, report),
+        Command::Deploy(args) => commands::rollout::deploy::run(*args, &site, report),
         #[cfg(unix)]
         Command::DeployHost(_) => commands::rollout::deploy::serve(),
         #[cfg(unix)]
         Command::Publish(args) => {
-            commands::rollout::publish::run(&args.in_site(&site)?, &site, global, report)
+            commands::rollout::publish::run(&args.in_site(&site)?, &site, report)
         }
         #[cfg(unix)]
-        Command::Agent(args) => Ok(commands::rollout::agent::run(&args, global, report)),
+        Command::Agent(args) => Ok(commands::rollout::agent::run(&args, report)),
         #[cfg(unix)]
-        Command::Status(args) => commands::rollout::status::run(&args, &site, global, report),
+        Command::Status(args) => commands::rollout::status::run(&args, &site, report),
         #[cfg(unix)]
-        Command::Plan(args) => commands::apply::plan(*args, &site, global, report),
+        Command::Plan(args) => commands::apply::plan(*args, &site, report),
         #[cfg(unix)]
-        Command::Apply(args) => commands::apply::apply(*args, &site, global, report),
+        Command::Apply(args) => commands::apply::apply(*args, &site, report),
     }
 }

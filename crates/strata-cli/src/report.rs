@@ -13,12 +13,11 @@ use crate::global::{Global, MessageFormat};
 use crate::progress::Progress;
 use crate::terminal;
 
+/// Shows the messages of a command, and carries the options that every command takes.
 pub(crate) struct Report {
+    pub(crate) global: Global,
     format: Format,
     color: bool,
-    quiet: bool,
-    /// Whether each warning is shown as an error, and fails the command.
-    is_strict: bool,
     has_denied_warning: Cell<bool>,
     progress: Progress,
     /// Whether the next message needs a blank line before it.
@@ -66,18 +65,13 @@ impl Report {
             MessageFormat::Json => Format::Json,
         };
         Self {
+            global,
             format,
             color: global.colors(&io::stderr()),
-            quiet: global.quiet,
-            is_strict: global.strict,
             has_denied_warning: Cell::new(false),
             progress: Progress::new(global),
             begun: Cell::new(false),
         }
-    }
-
-    pub(crate) const fn is_strict(&self) -> bool {
-        self.is_strict
     }
 
     /// Fails if `--strict` has met a warning. A command calls this before its first change.
@@ -87,7 +81,7 @@ impl Report {
 
     /// Counts a warning that the command prints as a part of its result.
     pub(crate) fn count_warning(&self) {
-        if self.is_strict {
+        if self.global.strict {
             self.has_denied_warning.set(true);
         }
     }
@@ -102,11 +96,11 @@ impl Report {
     pub(crate) fn show(&self, diagnostics: &Diagnostics, sources: &SourceMap) {
         let mut shown = Diagnostics::new();
         for mut diagnostic in diagnostics.iter().cloned() {
-            if self.is_strict && diagnostic.severity == Severity::Warning {
+            if self.global.strict && diagnostic.severity == Severity::Warning {
                 diagnostic.severity = Severity::Error;
                 self.count_warning();
             }
-            if !self.quiet || diagnostic.severity == Severity::Error {
+            if !self.global.quiet || diagnostic.severity == Severity::Error {
                 shown.push(diagnostic);
             }
         }
@@ -210,7 +204,12 @@ impl Report {
         Status::of_errors(errors, &["io"])
     }
 
-    /// Lists the files that were read, for `--verbose`.
+    /// Lists the files that were read, if `--verbose` is given.
+    pub(crate) fn list_read(&self, sources: &SourceMap) {
+        self.list_files(self.global.verbose, sources);
+    }
+
+    /// Lists the files that were read.
     pub(crate) fn list_files(&self, is_wanted: bool, sources: &SourceMap) {
         if !is_wanted {
             return;
@@ -248,11 +247,14 @@ impl Report {
         }
     }
 
-    /// Like [`Self::list_files`], for files that threads read in any order. It lists them sorted.
+    /// Like [`Self::list_read`], for files that threads read in any order. It lists them sorted.
     pub(crate) fn list_sorted<'s>(&self, read: impl IntoIterator<Item = &'s SourceMap>) {
+        if !self.global.verbose {
+            return;
+        }
         let sorted = SourceMap::default();
         read.into_iter().flat_map(SourceMap::names).for_each(|name| sorted.add_name(name));
-        self.list_files(true, &sorted);
+        self.list_read(&sorted);
     }
 
     pub(crate) fn failure(&self, failure: Failure) -> Status {

@@ -116,7 +116,6 @@ pub(crate) fn print_sites(
     results: &[(&Workspace, SiteDiff)],
     is_between: bool,
     options: FormatOptions,
-    global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     let mut names_by_site: Vec<Vec<&str>> = Vec::new();
@@ -128,9 +127,9 @@ pub(crate) fn print_sites(
         all.push(PrintableDiff::of_site(site, result, names, is_between, options));
     }
     if options.is_json() && !all.is_empty() {
-        return print_as_json(&all, options, global, report);
+        return print_as_json(&all, options, report);
     }
-    print_sites_for_people(&all, options, global, report)
+    print_sites_for_people(&all, options, report)
 }
 
 pub(crate) const fn status_of(verdict: Verdict) -> Status {
@@ -145,11 +144,10 @@ pub(crate) const fn status_of(verdict: Verdict) -> Status {
 fn print_as_json(
     diffs: &[PrintableDiff<'_>],
     options: FormatOptions,
-    global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     let verdict = diffs.iter().fold(Status::Success, |status, diff| status.joined(diff.status()));
-    let status = terminal::show(verdict, global, Lines::Verbatim, |out| {
+    let status = terminal::show(verdict, report.global, Lines::Verbatim, |out| {
         json::write(diffs, options, out)?;
         writeln!(out)
     })?;
@@ -165,12 +163,11 @@ fn print_as_json(
 fn print_sites_for_people(
     all: &[PrintableDiff<'_>],
     options: FormatOptions,
-    global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     let Some(first) = all.first() else { return Ok(Status::Success) };
     let mut shown: Vec<_> = all.iter().filter(|site| !site.is_clear()).collect();
-    if shown.is_empty() || global.verbose && first.is_clear() {
+    if shown.is_empty() || report.global.verbose && first.is_clear() {
         shown.push(first);
     }
     // The first line must have the worst news.
@@ -181,7 +178,7 @@ fn print_sites_for_people(
         if position > 0 {
             writeln!(io::stdout().lock())?;
         }
-        status = status.joined(site.print(options, global, report)?);
+        status = status.joined(site.print(options, report)?);
     }
     Ok(status)
 }
@@ -201,16 +198,11 @@ impl<'a> PrintableDiff<'a> {
     }
 
     /// Prints the diff on standard output, and its messages on standard error.
-    pub(crate) fn print(
-        &self,
-        options: FormatOptions,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Failure> {
+    pub(crate) fn print(&self, options: FormatOptions, report: &Report) -> Result<Status, Failure> {
         if options.is_json() {
-            print_as_json(std::slice::from_ref(self), options, global, report)
+            print_as_json(std::slice::from_ref(self), options, report)
         } else {
-            self.print_for_people(options, global, report)
+            self.print_for_people(options, report)
         }
     }
 
@@ -229,35 +221,31 @@ impl<'a> PrintableDiff<'a> {
     }
 
     /// Prints the diff as text or as Markdown.
-    fn print_for_people(
-        &self,
-        options: FormatOptions,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Failure> {
+    fn print_for_people(&self, options: FormatOptions, report: &Report) -> Result<Status, Failure> {
         // A diff without resources has only changed keys, which are never cut.
         let has_resources =
             self.diff.has_catalogs || self.layout.has_plans() || self.site.is_none();
         let max_lines = if has_resources { MAX_LINES } else { usize::MAX };
-        let layout = self.lay_out(options, global, max_lines);
+        let layout = self.lay_out(options, report.global, max_lines);
 
         let mut notes = self.notes_of_command();
         notes.extend(layout.notes.iter().cloned());
-        let closing = ClosingNotes::new(notes.clone(), self, &layout, global);
-        let brief = Brief { names: self.names, is_verbose: global.verbose };
+        let closing = ClosingNotes::new(notes.clone(), self, &layout, report.global);
+        let brief = Brief { names: self.names, is_verbose: report.global.verbose };
         let is_text = options.format == Format::Text;
-        let status = terminal::show(self.status(), global, Lines::wrapped_if(is_text), |out| {
-            if is_text {
-                return text::write(&layout, &closing.lines, brief, global, out);
-            }
-            if !global.verbose {
-                notes.retain(|note| notes::is_worth_showing(note, &layout));
-            }
-            // A comment chooses its own number of lines, to fit its limit.
-            let layout_within = |max_lines| self.lay_out(options, global, max_lines);
-            let limit = options.limit.unwrap_or(DEFAULT_LIMIT);
-            out.write_all(markdown::comment(layout_within, notes, brief, limit).as_bytes())
-        })?;
+        let status =
+            terminal::show(self.status(), report.global, Lines::wrapped_if(is_text), |out| {
+                if is_text {
+                    return text::write(&layout, &closing.lines, brief, report.global, out);
+                }
+                if !report.global.verbose {
+                    notes.retain(|note| notes::is_worth_showing(note, &layout));
+                }
+                // A comment chooses its own number of lines, to fit its limit.
+                let layout_within = |max_lines| self.lay_out(options, report.global, max_lines);
+                let limit = options.limit.unwrap_or(DEFAULT_LIMIT);
+                out.write_all(markdown::comment(layout_within, notes, brief, limit).as_bytes())
+            })?;
         closing.show_messages(report);
         Ok(status)
     }

@@ -39,12 +39,7 @@ enum Format {
     Json,
 }
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let mut sites = &args.fleet.sites(site)?.selected[..];
     // A script passes each name of such a list to commands for one kind of site.
     if args.format == Format::Names {
@@ -61,11 +56,11 @@ pub(crate) fn run(
             variables: fleet.variables(),
         };
         match args.format {
-            Format::Text => terminal::show_text(&table.text(global), global)?,
+            Format::Text => terminal::show_text(&table.text(report.global), report.global)?,
             Format::Names => {
                 let lines: Vec<_> =
                     table.names.iter().map(|it| one_line(host_label(it)) + "\n").collect();
-                terminal::show_text(&lines.concat(), global)?;
+                terminal::show_text(&lines.concat(), report.global)?;
             }
             Format::Json => {
                 let own = table.records().into_iter().map(|host| with_site(&host, site));
@@ -77,7 +72,7 @@ pub(crate) fn run(
         }
     }
     if let Some(records) = records {
-        output::print(&list(records), output::Format::Json, global)?;
+        output::print(&list(records), output::Format::Json, report.global)?;
     }
     Ok(status)
 }

@@ -18,7 +18,6 @@ use strata_workspace::draft::{SiteFile, first_files};
 use strata_workspace::{Sites, Workspace, load_settings};
 
 use crate::files;
-use crate::global::Global;
 use crate::output::brief::{aligned, count, first_of};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::tree::TreeOptions;
@@ -48,14 +47,14 @@ pub(crate) struct Args {
 /// The most environments to show. `strata hosts` lists all.
 const MAX_SHOWN: usize = 20;
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let write = |path: &Path, text: &str| -> Result<(), Failure> {
         report.may_go_on()?;
         if let Err(error) = create(path, text) {
             report.show_plain(cannot_write(&error));
             return Err(Failure::Shown(Status::Operational));
         }
-        if !global.quiet {
+        if !report.global.quiet {
             writeln!(io::stdout().lock(), "wrote {}", path.slashed())?;
         }
         Ok(())
@@ -84,7 +83,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     {
         write(&path, &text)?;
     }
-    if !global.quiet {
+    if !report.global.quiet {
         // A broken site gets its site file too. Its errors are left to the commands that use it.
         let sites = load_settings(here, &SourceMap::default())
             .and_then(|it| Sites::find(&it, &options))

@@ -38,21 +38,21 @@ pub(crate) struct Args {
     reveal: bool,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     if args.env_prefix.is_some() && args.format != Format::Env {
         let message = "`--env-prefix` requires `--format env`";
         return Err(usage(message, "add `--format env`").into());
     }
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
-    let result = args.text(&sources, global, &mut warnings);
-    report.list_files(global.verbose, &sources);
+    let result = args.text(&sources, report.global, &mut warnings);
+    report.list_read(&sources);
     report.show(&warnings, &sources);
     let text = result.map_err(|errors| {
         report.show(&errors, &sources);
         Status::of_errors(&errors, &layers::OPERATIONAL)
     })?;
-    terminal::show_data(&text, global)?;
+    terminal::show_data(&text, report.global)?;
     Ok(Status::Success)
 }
 

@@ -9,7 +9,6 @@ use strata_site::records::list;
 use strata_value::Value;
 
 use crate::files::{self, Condition, FileOptions, Trial};
-use crate::global::Global;
 use crate::input;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status, one_line};
@@ -44,7 +43,7 @@ pub(crate) struct Args {
     format: Option<Format>,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let condition = args.condition.as_deref().map(|it| Condition::new(it, &sources)).transpose();
     let condition = condition.map_err(|errors| report.errors(&errors, &sources))?;
@@ -63,7 +62,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
     }
     errors.extend(files::templates_note(&templates));
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     if let Some(condition) = condition {
         let mut trial = Trial::default();
         records.retain(|record| condition.keeps(record, &mut trial));
@@ -73,11 +72,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let status =
         if errors.has_errors() { Status::of_errors(&errors, &["io"]) } else { Status::Success };
     if args.format == Some(Format::Table) {
-        return terminal::show(status, global, Lines::Verbatim, |out| {
+        return terminal::show(status, report.global, Lines::Verbatim, |out| {
             records.iter().try_for_each(|it| writeln!(out, "{}", line(it)))
         });
     }
-    output::print(&list(records), args.format.unwrap_or(Format::Json), global)?;
+    output::print(&list(records), args.format.unwrap_or(Format::Json), report.global)?;
     Ok(status)
 }
 

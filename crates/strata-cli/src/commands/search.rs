@@ -57,12 +57,7 @@ struct Matches<'f> {
     readers: Vec<(&'f str, Location)>,
 }
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let mut status = Status::NotFound;
     let mut fields = JoinedFields::default();
     let words = Words::new(&args.words.join(" "));
@@ -72,7 +67,7 @@ pub(crate) fn run(
         let index = report.while_asking(site, "searching", || ValueIndex::new(fleet));
         let matches = Matches::new(fleet, &index, &words);
         if args.format == Format::Text {
-            terminal::show_text(&matches.text(global), global)?;
+            terminal::show_text(&matches.text(report.global), report.global)?;
         } else {
             fields.add(Some(&site.0), matches.fields());
             fields.add(Some(&site.0), [("sites", list([site.record()]))]);
@@ -89,7 +84,7 @@ pub(crate) fn run(
         }
     }
     if !fields.is_empty() {
-        output::print(&fields.into_record(), output::Format::Json, global)?;
+        output::print(&fields.into_record(), output::Format::Json, report.global)?;
     }
     if status == Status::NotFound {
         let message = format!(

@@ -57,11 +57,11 @@ enum Form {
     Json,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
     interrupt::catch()?;
-    let status = args.run(&sources, global, report);
-    report.list_files(global.verbose, &sources);
+    let status = args.run(&sources, report);
+    report.list_read(&sources);
     status
 }
 
@@ -82,24 +82,19 @@ impl Args {
         self.explain || self.explain_inputs
     }
 
-    fn run(
-        &self,
-        sources: &Arc<SourceMap>,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Failure> {
+    fn run(&self, sources: &Arc<SourceMap>, report: &Report) -> Result<Status, Failure> {
         let failed = |failure| show(failure, report, sources);
         let servers = strata_sources::Options::default();
         let project = self.project.open(&self.host, servers, sources, report).map_err(failed)?;
         let Some(directory) = &self.host.from.hosts else {
-            let done = self.validate(&project, sources, global)?;
+            let done = self.validate(&project, sources, report.global)?;
             report.show(&project.warnings(), sources);
             return Ok(done.map_or_else(failed, |()| Status::Success));
         };
         let hosts = self.host.all(directory, sources).map_err(failed)?;
         let batch = HostBatch { project: &project, hosts: &hosts, sources };
         let outcome =
-            batch.run(global, |host, facts| project.validate(&host.name, facts).map(drop));
+            batch.run(report, |host, facts| project.validate(&host.name, facts).map(drop));
         Ok(outcome.report("validated", Vec::new(), report, sources))
     }
 

@@ -99,7 +99,7 @@ impl ProjectArgs {
         let mut messages = hosts.notes.clone();
         messages.extend(facts.and_then(skipped_files));
         messages.extend(self.found.left_out.clone());
-        if report.is_strict() {
+        if report.global.strict {
             messages.deny_warnings();
         }
         if messages.has_errors() {
@@ -112,7 +112,7 @@ impl ProjectArgs {
         options.manifest.clone_from(&self.found.manifest);
         options.unused_layers.clone_from(&self.unused_layers);
         options.vars_file.clone_from(&self.vars_file);
-        options.is_strict = report.is_strict();
+        options.is_strict = report.global.strict;
         options.skips_resource_checks = self.skips_resource_checks;
         options.servers = servers;
         options.asset_cache = directories::cache().map(|cache| cache.join("assets"));

@@ -10,9 +10,7 @@ use strata_site::parallel;
 use strata_value::Value;
 
 use super::failures::Failures;
-use crate::global::Global;
 use crate::interrupt;
-use crate::progress::Progress;
 use crate::report::{Report, Status};
 
 pub(crate) struct HostBatch<'a> {
@@ -33,7 +31,7 @@ impl<'a> HostBatch<'a> {
     /// lets the hosts in progress finish.
     pub(crate) fn run(
         &self,
-        global: Global,
+        report: &Report,
         work: impl Fn(&ProjectHost, &Value) -> Result<(), Failure> + Sync,
     ) -> BatchOutcome<'a> {
         let finished = AtomicUsize::new(0);
@@ -56,7 +54,7 @@ impl<'a> HostBatch<'a> {
             finished.fetch_add(1, Ordering::Relaxed);
         };
         let status = || format!("{}/{} hosts", finished.load(Ordering::Relaxed), self.hosts.len());
-        Progress::new(global).during(status, || parallel::map(self.hosts, of_host));
+        report.during(status, || parallel::map(self.hosts, of_host));
         BatchOutcome {
             done: done.into_inner(),
             all: self.hosts.len(),

@@ -10,32 +10,21 @@ use strata_rollout::{HostState, Record, RecordedResource, Recorder, Trigger};
 
 use super::print::Printer;
 use super::{ApplyArgs, PlanArgs};
-use crate::global::Global;
 use crate::report::{Failure, Report, Status, usage};
 use crate::{input, interrupt};
 
-pub(crate) fn plan(
-    args: PlanArgs,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
-    args.run(Options::new(Mode::Plan), site, global, report)
+pub(crate) fn plan(args: PlanArgs, site: &Settings, report: &Report) -> Result<Status, Failure> {
+    args.run(Options::new(Mode::Plan), site, report)
 }
 
-pub(crate) fn apply(
-    args: ApplyArgs,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn apply(args: ApplyArgs, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let mut options = Options::new(match (args.noop, args.monitor_only) {
         (true, _) => Mode::Plan,
         (_, true) => Mode::Monitor,
         _ => Mode::Apply,
     });
     options.wait = Duration::from_secs(args.wait.into());
-    args.plan.run(options, site, global, report)
+    args.plan.run(options, site, report)
 }
 
 impl PlanArgs {
@@ -43,36 +32,29 @@ impl PlanArgs {
         self,
         mut options: Options,
         site: &Settings,
-        global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
         options.secrets = Some(site.secrets().clone());
         options.only.clone_from(&self.only);
         options.root.clone_from(&self.root);
-        options.is_strict = global.strict;
+        options.is_strict = report.global.strict;
         options.guards = !self.no_guards;
         options.interrupt = Some(interrupt::flag());
         options.diffs = self.diff.map_or(options.diffs, Diffs::from);
-        let printer = Printer::new(self.format, options.mode, global);
+        let printer = Printer::new(self.format, options.mode, report.global);
         let name = input::name(&self.source.file);
-        self.source.load(
-            options,
-            site,
-            global,
-            report,
-            |mut resources, digest, options, sources| {
-                let decisions = self.leftovers.decisions();
-                if let Some(owner) = &mut resources.owner {
-                    owner.prunes |= self.leftovers.prune;
-                    owner.decisions = decisions;
-                } else if self.leftovers.prune || !decisions.is_empty() {
-                    return Err(Failure::Usage(no_record(&name).into()));
-                }
-                let mut record = Record::new(Trigger::Apply, &name, options);
-                record.digest = Some(digest);
-                execute(&resources, options, record, printer, sources, report)
-            },
-        )
+        self.source.load(options, site, report, |mut resources, digest, options, sources| {
+            let decisions = self.leftovers.decisions();
+            if let Some(owner) = &mut resources.owner {
+                owner.prunes |= self.leftovers.prune;
+                owner.decisions = decisions;
+            } else if self.leftovers.prune || !decisions.is_empty() {
+                return Err(Failure::Usage(no_record(&name).into()));
+            }
+            let mut record = Record::new(Trigger::Apply, &name, options);
+            record.digest = Some(digest);
+            execute(&resources, options, record, printer, sources, report)
+        })
     }
 }
 

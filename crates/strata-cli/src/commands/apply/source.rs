@@ -14,7 +14,7 @@ use strata_sources::Fetcher;
 
 use super::SourceArgs;
 use crate::commands::render::{Outside, Purpose};
-use crate::global::{Global, MessageFormat};
+use crate::global::MessageFormat;
 use crate::input::{self, Notation};
 use crate::report::{Failure, Report, Status, usage};
 use crate::{compiling, remote, site_file};
@@ -34,7 +34,6 @@ impl SourceArgs {
         mut self,
         mut options: Options,
         site: &Settings,
-        global: Global,
         report: &Report,
         run: impl FnOnce(Resources<'_>, String, &Options, &SourceMap) -> Result<Status, Failure>,
     ) -> Result<Status, Failure> {
@@ -42,7 +41,7 @@ impl SourceArgs {
         if self.is_project() {
             let sources = Arc::default();
             let compiled = self.compile(&options, site, &sources, report);
-            report.list_files(global.verbose, &sources);
+            report.list_read(&sources);
             return match compiled {
                 Ok((bundle, facts)) => {
                     let mut resources = self.resources_of(&bundle, &options)?;
@@ -78,14 +77,14 @@ impl SourceArgs {
         let loaded = context.as_ref().map_err(Clone::clone).and_then(|context| {
             let mut source = ManifestSource::new(context.inputs(&sources), &outside);
             source.skip_unknown = self.skip_unknown;
-            source.is_strict = global.strict;
+            source.is_strict = report.global.strict;
             source
                 .load(&file, &options, &mut warnings)
                 .map_err(|errors| self.wrong_kind(&file).unwrap_or(errors))
         });
         warnings.extend(outside.warnings());
         report.show(&warnings, &sources);
-        report.list_files(global.verbose, &sources);
+        report.list_read(&sources);
         let mut manifest = match loaded.map_err(|errors| refuse(&errors)) {
             Ok(_) if warnings.has_errors() => return Ok(Status::Invalid),
             Ok(manifest) => manifest,
@@ -93,13 +92,13 @@ impl SourceArgs {
             Err(status) => return Ok(status),
         };
         report.may_go_on()?;
-        show_message(&manifest.pre_message, global, report);
+        show_message(&manifest.pre_message, report);
         let digest = Record::digest_of(file.text().as_bytes());
         manifest.resources.owner = Owner::manifest(&self.file);
         let status = run(manifest.resources, digest, &options, &sources)?;
         report.show(&outside.warnings(), &sources);
         if status != Status::Invalid {
-            show_message(&manifest.post_message, global, report);
+            show_message(&manifest.post_message, report);
         }
         Ok(status)
     }
@@ -183,11 +182,11 @@ fn is_bundle(bytes: &[u8]) -> bool {
 }
 
 /// Writes to standard error, since standard output may be JSON.
-fn show_message(text: &str, global: Global, report: &Report) {
-    if text.is_empty() || global.quiet {
+fn show_message(text: &str, report: &Report) {
+    if text.is_empty() || report.global.quiet {
         return;
     }
-    if matches!(global.message_format, MessageFormat::Json) {
+    if matches!(report.global.message_format, MessageFormat::Json) {
         return report.show_plain(Diagnostic::info("manifest-message", text));
     }
     let text = text.replace(|c: char| c.is_control() && !matches!(c, '\n' | '\t'), "");

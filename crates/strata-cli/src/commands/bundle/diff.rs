@@ -19,7 +19,6 @@ use strata_workspace::load_settings;
 
 use super::{Failed, bytes, decode, unreadable};
 use crate::changes::{FormatOptions, PrintableDiff};
-use crate::global::Global;
 use crate::input;
 use crate::report::{Failure, Report, Status, usage};
 
@@ -29,7 +28,6 @@ type Paths = [Option<PathBuf>; 2];
 pub(super) fn run(
     sides: [&Path; 2],
     format: FormatOptions,
-    global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     format.check()?;
@@ -46,7 +44,7 @@ pub(super) fn run(
         report.show(&errors, &sources);
         status
     })?;
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     let [old_name, new_name] = sides.map(input::name);
     let mut layout = LayoutOptions::new(Compared::Bundles);
@@ -63,7 +61,7 @@ pub(super) fn run(
         notes: &[],
         warnings: &[],
     }
-    .print(format, global, report)
+    .print(format, report)
 }
 
 /// `visit` sees the entries of each bundle.

@@ -11,7 +11,6 @@ use strata_manifest::bundle::Bundle;
 use strata_site::secrets::content;
 
 use crate::changes::FormatOptions;
-use crate::global::Global;
 use crate::input::{self, ReadError};
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
@@ -92,10 +91,10 @@ enum Form {
     Yaml,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let file = match &args.command {
         Command::Diff { old, new, format } => {
-            return diff::run([old, new], *format, global, report);
+            return diff::run([old, new], *format, report);
         }
         Command::Show { file, .. }
         | Command::Output { file, .. }
@@ -109,7 +108,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     };
     let bundle = bytes(file, &sources).and_then(|bytes| decode(&input::name(file), &bytes));
     let bundle = bundle.map_err(fail)?;
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     match args.command {
         Command::Show { format, reveal, .. } => {
             let form = match format {
@@ -121,12 +120,12 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             } else {
                 bundle.catalog_value_hiding(content::mark)
             };
-            output::print(&catalog, form, global)?;
+            output::print(&catalog, form, report.global)?;
         }
         Command::Output { ref name, format, reveal, .. } => {
             let all = &bundle.catalog().outputs;
             let value = outputs::select(all, name.as_deref(), reveal, format).map_err(fail)?;
-            output::print(&value, format, global)?;
+            output::print(&value, format, report.global)?;
         }
         #[cfg(windows)]
         Command::Extract { .. } => return Err(super::apply::needs_unix("bundle extract")),

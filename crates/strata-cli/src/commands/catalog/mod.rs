@@ -71,12 +71,7 @@ const OPERATIONAL: [&str; 2] = ["io", "config-opaque"];
 /// The hosts whose results wait in memory at once.
 const HOSTS_AT_ONCE: usize = 256;
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let mut sites = Sites::with_keys(site, &args.fleet.plain()?, &[])?.selected;
     if sites.iter().any(|site| site.about().has_facts) {
         sites.retain(|site| site.about().has_facts);
@@ -88,7 +83,7 @@ pub(crate) fn run(
     let mut status = Status::NotFound;
     // Freeing a large site takes time, and the program is about to end.
     for (position, site) in sites.leak().iter_mut().enumerate() {
-        status = status.joined(show_site(args, site, position > 0, global, report)?);
+        status = status.joined(show_site(args, site, position > 0, report)?);
     }
     Ok(status)
 }
@@ -97,7 +92,6 @@ fn show_site(
     args: &Args,
     workspace: &mut Workspace,
     is_further: bool,
-    global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     workspace.prefer_one_host()?;
@@ -114,7 +108,8 @@ fn show_site(
     let fleet = ManuallyDrop::new(fleet);
     report.show(&warnings, workspace.sources());
     let is_summary = workspace.options.select.is_broad();
-    let command = Command { args, global, fleet: &**fleet, names: fleet.names(), is_summary };
+    let command =
+        Command { args, global: report.global, fleet: &**fleet, names: fleet.names(), is_summary };
     if let Some(fleet) = fleet.downcast::<Fleet>() {
         fleet.prepare_typical_catalogs();
     }
@@ -131,7 +126,7 @@ fn show_site(
 
     let mut results = Results::default();
     let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
-    let mut screen = Screen::new(global, Lines::wrapped_if(args.format == Format::Text));
+    let mut screen = Screen::new(report.global, Lines::wrapped_if(args.format == Format::Text));
     for hosts in hosts.chunks(HOSTS_AT_ONCE) {
         let shown = report.while_asking(workspace, "evaluating", || {
             parallel::map_deep(hosts, |host| command.show(*host))
@@ -147,9 +142,7 @@ fn show_site(
         status = Status::Operational;
     }
     report.show(&messages, workspace.sources());
-    if global.verbose {
-        report.list_sorted([&**workspace.sources()]);
-    }
+    report.list_sorted([&**workspace.sources()]);
     Ok(status)
 }
 

@@ -16,7 +16,6 @@ use strata_repository::Settings;
 use strata_value::Value;
 
 use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
-use crate::global::Global;
 use crate::report::{Failure, Report, Status, usage};
 use crate::{interrupt, remote};
 use store::BundleDirectory;
@@ -58,7 +57,7 @@ pub(crate) struct Args {
     servers: remote::Args,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
     let to_standard_output = args.out.as_deref() == Some(Path::new("-"));
     if to_standard_output && io::stdout().is_terminal() {
@@ -73,13 +72,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     interrupt::catch()?;
     let done = match (&args.out, &args.host.from.hosts, &args.out_dir) {
         (Some(out), ..) => args.compile_one(out, &sources, report),
-        (_, Some(directory), Some(out)) => {
-            args.compile_all(directory, out, &sources, global, report)
-        }
+        (_, Some(directory), Some(out)) => args.compile_all(directory, out, &sources, report),
         _ => unreachable!("the arguments require one of the two"),
     };
     let status = done.unwrap_or_else(|failure| show(failure, report, &sources));
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     Ok(status)
 }
 
@@ -123,7 +120,6 @@ impl Args {
         directory: &Path,
         out: &Path,
         sources: &Arc<SourceMap>,
-        global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
         let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
@@ -132,7 +128,7 @@ impl Args {
         let store = BundleDirectory::create(out, self.replace)?;
         let batch = HostBatch { project: &project, hosts: &hosts, sources };
         let recorded = self.recorded_project();
-        let outcome = batch.run(global, |host, facts| {
+        let outcome = batch.run(report, |host, facts| {
             let bundle = compile(&project, recorded.as_ref(), host, facts)?;
             store.put(format!("{}.bundle", host.name).as_ref(), &bundle)
         });

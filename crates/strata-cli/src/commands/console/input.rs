@@ -14,7 +14,6 @@ use strata_value::Map;
 use super::editor::{self, Assistant};
 use super::line;
 use crate::directories;
-use crate::global::Global;
 use crate::report::{Failure, Report};
 
 const PROMPT: &str = "> ";
@@ -38,12 +37,8 @@ pub(super) enum Next {
 
 impl Input {
     /// If the history file is unusable, warns and continues without it.
-    pub(super) fn terminal(
-        global: Global,
-        with_history: bool,
-        report: &Report,
-    ) -> Result<Self, Failure> {
-        let mut editor = editor::editor(global).map_err(failure)?;
+    pub(super) fn terminal(with_history: bool, report: &Report) -> Result<Self, Failure> {
+        let mut editor = editor::editor(report.global).map_err(failure)?;
         let mut kept = if with_history {
             directories::state().map(|state| state.join("console-history"))
         } else {

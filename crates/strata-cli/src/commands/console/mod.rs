@@ -15,7 +15,6 @@ use std::sync::Arc;
 use strata_diagnostics::SourceMap;
 
 use crate::evaluation::{Context, ModuleOptions, Place, Variables};
-use crate::global::Global;
 use crate::interrupt;
 use crate::report::{Failure, Report, Status};
 
@@ -48,7 +47,7 @@ pub(crate) struct Args {
     module: ModuleOptions,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::<SourceMap>::default();
     let place = args.directory.as_deref().map_or(Place::Within(Path::new(".")), Place::Module);
     let context = Context::new(place, &args.variables, &args.module, &sources);
@@ -57,12 +56,12 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let on_terminal = io::stdin().is_terminal() && io::stdout().is_terminal();
     let mut input = if on_terminal {
         interrupt::catch_key()?;
-        if !global.quiet {
+        if !report.global.quiet {
             greet()?;
         }
         // Completion needs the names.
         session.load();
-        Input::terminal(global, !args.no_history, report)?
+        Input::terminal(!args.no_history, report)?
     } else {
         Input::pipe()
     };

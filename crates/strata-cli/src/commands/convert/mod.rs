@@ -9,7 +9,6 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_edit::convert::{Conversion, Dialect, Texts};
 use strata_syntax::parse_body;
 
-use crate::global::Global;
 use crate::input::{self, Notation};
 use crate::output::{self, Format, Style};
 use crate::report::{Failure, Report, Status, usage};
@@ -146,7 +145,7 @@ fn no_file() -> Diagnostic {
         .hint("convert a map with such keys, or put `name =` before the expression")
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let from = args.notation()?;
     args.check(from)?;
     let sources = SourceMap::default();
@@ -156,7 +155,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         report.show(&(*error).into(), &sources);
         Status::Operational
     })?;
-    let style = Style::of_stdout(global);
+    let style = Style::of_stdout(report.global);
     let document = read::value(&args.file, bytes, (from, args.to), &conversion, &sources);
     let text = document.and_then(|document| {
         report.show(&document.warnings, &sources);

@@ -19,7 +19,6 @@ use crate::changes::{self, FormatOptions};
 use crate::commands::completions::candidates;
 use crate::evaluation::ModuleOptions;
 use crate::fleet::FleetOptions;
-use crate::global::Global;
 use crate::output::brief::count;
 use crate::report::{Failure, Report, Status};
 
@@ -77,15 +76,10 @@ enum FailOn {
     Errors,
 }
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     args.format.check()?;
     if args.to_plan {
-        return to_plan::list(args, site, global, report);
+        return to_plan::list(args, site, report);
     }
     // Freeing a large site takes time, and the program is about to end.
     let sites = Box::leak(Box::new(sites::find(args, site)?));
@@ -100,7 +94,7 @@ pub(crate) fn run(
 
     for (site, result) in &mut review.diffs {
         result.notes.extend(unknown_keys(result));
-        if global.verbose {
+        if report.global.verbose {
             let of_sides = result.fleets.iter().flatten().flat_map(|fleet| fleet.source_maps());
             report.list_sorted(of_sides.chain([&**site.sources()]));
         }
@@ -113,7 +107,7 @@ pub(crate) fn run(
         return Err(review.unmatched_keys.clone().into());
     }
     let of_changes =
-        changes::print_sites(&review.diffs, !args.between.is_empty(), args.format, global, report)?;
+        changes::print_sites(&review.diffs, !args.between.is_empty(), args.format, report)?;
     Ok(status.joined(match args.fail_on {
         FailOn::Changes => of_changes,
         FailOn::Errors => changes::status_of(review.verdict_of_gate()),

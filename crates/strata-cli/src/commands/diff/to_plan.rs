@@ -9,17 +9,11 @@ use strata_workspace::Sites;
 use strata_workspace::diff::Keys;
 
 use super::Args;
-use crate::global::Global;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
 
 /// Prints the commands. What was not compared goes to standard error.
-pub(super) fn list(
-    args: &Args,
-    settings: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(super) fn list(args: &Args, settings: &Settings, report: &Report) -> Result<Status, Failure> {
     let sites = Sites::with_commands(settings, &args.fleet.plain()?)?;
     let request = DiffRequest { wants_plans: true, ..args.request() };
     let review = sites.diff(request, Keys::default(), &|site, _, compare| {
@@ -34,13 +28,13 @@ pub(super) fn list(
     })?;
     if args.format.is_json() {
         let records = commands.iter().map(|command| command.record.clone());
-        output::print(&list_of(records), output::Format::Json, global)?;
+        output::print(&list_of(records), output::Format::Json, report.global)?;
     } else {
         let mut text = String::new();
         for command in commands {
             let _ = writeln!(text, "{}", one_line(&command.line));
         }
-        terminal::show_text(&text, global)?;
+        terminal::show_text(&text, report.global)?;
     }
     for (_, result) in &review.diffs {
         for warnings in &result.warnings {
@@ -48,7 +42,7 @@ pub(super) fn list(
         }
         let mut notes = result.plans.notes.clone();
         notes.extend(result.diff.notes());
-        let not_read = result.diff.not_read_in_words(global.verbose);
+        let not_read = result.diff.not_read_in_words(report.global.verbose);
         notes.extend(not_read.map(|words| Diagnostic::info("diff-unread", words)));
         report.show_plain(notes);
     }

@@ -16,7 +16,6 @@ use strata_eval::type_expression::type_string;
 use strata_value::{Marks, Value};
 
 use crate::evaluation::{Context, ModuleOptions, Place, Variables};
-use crate::global::Global;
 use crate::output::derivation::{self, Step};
 use crate::output::{self, Format, exact_numbers};
 use crate::report::{Failure, Report, Status};
@@ -101,12 +100,12 @@ fn cut_off(_: &str) -> Result<String, String> {
     Err("expected one expression; quote all of it, for example 'port + 1'".to_owned())
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::<SourceMap>::default();
     let mut messages = Diagnostics::new();
     let shown = args.result(&sources, &mut messages);
     report.show(&messages, &sources);
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     let shown = shown.map_err(|errors| {
         report.show(&errors, &sources);
         status_of(&errors)
@@ -114,16 +113,16 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let text = match shown {
         Shown::Value(value) => {
             if !(messages.has_errors() && args.format().is_bare()) {
-                output::print(&value, args.format(), global)?;
+                output::print(&value, args.format(), report.global)?;
             }
             return Ok(status_of(&messages));
         }
         Shown::Type(text) => text + "\n",
         Shown::Steps(steps) => {
-            derivation::text(&steps, global.verbose, global.colors(&io::stdout()))
+            derivation::text(&steps, report.global.verbose, report.global.colors(&io::stdout()))
         }
     };
-    terminal::show_text(&text, global)?;
+    terminal::show_text(&text, report.global)?;
     Ok(Status::Success)
 }
 

@@ -9,7 +9,6 @@ use strata_facts::with_facter_names;
 use strata_repository::Settings;
 use strata_value::Value;
 
-use crate::global::Global;
 use crate::hosts::FactOptions;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
@@ -43,7 +42,7 @@ pub(crate) struct Args {
     yaml: bool,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let (query, words) = args.split();
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
@@ -51,7 +50,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let facts = loaded.and_then(|facts| args.single.over(facts.values));
     let facts = Value::map(facts.map_err(|errors| report.errors(&errors, &sources))?);
     report.show(&warnings, &sources);
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     let shown = match query {
         None => Some(sorted(&facts)?),
         Some(path) => match (found(&facts, path)?, facts.as_map()) {
@@ -72,7 +71,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
     };
     let form = if args.yaml { Format::Yaml } else { args.format.unwrap_or(Format::Json) };
-    output::print(&shown, form, global)?;
+    output::print(&shown, form, report.global)?;
     Ok(Status::Success)
 }
 

@@ -92,7 +92,7 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
         return Ok(failed(error));
     }
     context.say(&summary)?;
-    if context.global.verbose && !request.wants_all_facts {
+    if context.report.global.verbose && !request.wants_all_facts {
         context.say(&format!("those are: {}", Vec::from_iter(request.variables).join(", ")))?;
     }
     Ok(Ending::Done(Status::Success))

@@ -19,7 +19,6 @@ use strata_puppet::dependencies::FILES;
 use strata_repository::Settings;
 use strata_workspace::{Sites, Workspace};
 
-use crate::global::Global;
 use crate::report::{Failure, Report, Status, usage};
 use crate::tree::TreeOptions;
 use crate::{directories, interrupt};
@@ -66,7 +65,6 @@ struct Context<'c> {
     args: &'c Args,
     site: &'c Settings,
     cache: Cache,
-    global: Global,
     report: &'c Report,
 }
 
@@ -77,19 +75,14 @@ enum Ending {
     NothingToAsk(Box<Diagnostic>),
 }
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let Some(cache) = directories::cache().map(Cache::new) else {
         let message = "cannot find a directory for the cache";
         return Err(usage(message, "set `HOME` or `XDG_CACHE_HOME`").into());
     };
     // If this fails, a signal may leave a harmless temporary file in the cache.
     let _ = interrupt::finish_files();
-    let context = Context { args, site, cache, global, report };
+    let context = Context { args, site, cache, report };
     let own_kind = context.site_without_facts().map(|site| site.about());
     let has_own_stacks = own_kind.is_some_and(|kind| kind.has_plans);
     let if_any = args.modules.if_any && args.part != Some(Part::Hosts);
@@ -218,6 +211,6 @@ impl Context<'_> {
     }
 
     fn say(&self, line: &str) -> io::Result<()> {
-        if self.global.quiet { Ok(()) } else { writeln!(io::stdout().lock(), "{line}") }
+        if self.report.global.quiet { Ok(()) } else { writeln!(io::stdout().lock(), "{line}") }
     }
 }

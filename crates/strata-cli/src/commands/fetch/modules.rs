@@ -218,7 +218,7 @@ impl Wanted {
             match result.and_then(copied) {
                 Ok(Fetched { module: cached, is_new, .. }) => {
                     *if is_new { &mut tally.fetched } else { &mut tally.unchanged } += 1;
-                    if is_new || context.global.verbose {
+                    if is_new || context.report.global.verbose {
                         context.say(&format!(
                             "{} {}{}",
                             module.name,

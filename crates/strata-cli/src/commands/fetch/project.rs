@@ -53,7 +53,7 @@ pub(super) fn fetch(context: &Context<'_>, root_module: &Path) -> Result<Status,
     let mut fetched = 0;
     for (source, (commit, is_new)) in &update.commits {
         fetched += usize::from(*is_new);
-        if *is_new || context.global.verbose {
+        if *is_new || context.report.global.verbose {
             context.say(&format!("{} {commit:.7}", one_line(&source.to_string())))?;
         }
     }

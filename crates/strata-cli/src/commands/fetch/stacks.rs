@@ -91,7 +91,7 @@ impl Tally {
                     } else {
                         format!(": got {}", module.version)
                     };
-                    if is_new || context.global.verbose {
+                    if is_new || context.report.global.verbose {
                         context.say(&one_line(&format!("{package}{got}{suffix}")))?;
                     }
                 }

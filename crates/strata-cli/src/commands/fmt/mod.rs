@@ -10,7 +10,6 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::parallel;
 
 use crate::files::{self, Search};
-use crate::global::Global;
 use crate::input;
 use crate::interrupt;
 use crate::report::{Failure, Report, Status, usage};
@@ -75,8 +74,8 @@ impl Args {
 /// Standard input as an argument, and its name in messages.
 const STANDARD_INPUT: (&str, &str) = ("-", "<stdin>");
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    let mut run = Run { args, global, report, errors: Diagnostics::new(), status: Status::Success };
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
+    let mut run = Run { args, report, errors: Diagnostics::new(), status: Status::Success };
     if args.paths.iter().any(|path| path == Path::new(STANDARD_INPUT.0)) {
         return run.standard_input();
     }
@@ -101,7 +100,6 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 struct Run<'a> {
     args: &'a Args,
-    global: Global,
     report: &'a Report,
     errors: Diagnostics,
     status: Status,
@@ -109,7 +107,7 @@ struct Run<'a> {
 
 impl Run<'_> {
     fn wanted(&self) -> Wanted {
-        let color = self.global.colors(&io::stdout());
+        let color = self.report.global.colors(&io::stdout());
         Wanted { write: self.args.writes(), shown: self.args.shown(), color }
     }
 
@@ -143,7 +141,7 @@ impl Run<'_> {
     }
 
     fn print(&self, outcomes: &[Outcome]) -> io::Result<()> {
-        let is_quiet = self.args.diff || self.args.writes() && self.global.quiet;
+        let is_quiet = self.args.diff || self.args.writes() && self.report.global.quiet;
         let lists = self.args.list.unwrap_or(!is_quiet);
         let mut out = io::BufWriter::new(io::stdout().lock());
         for outcome in outcomes {
@@ -156,7 +154,7 @@ impl Run<'_> {
     }
 
     fn record(&mut self, outcome: Outcome, sources: &SourceMap) {
-        if self.global.verbose {
+        if self.report.global.verbose {
             let _ = writeln!(io::stderr().lock(), "read {}", outcome.name);
         }
         if outcome.changes && self.args.check {

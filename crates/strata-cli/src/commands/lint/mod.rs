@@ -12,17 +12,11 @@ use strata_repository::Settings;
 use strata_repository::lint::Linted;
 use strata_workspace::Workspace;
 
-use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::terminal::{self, Lines};
 pub(crate) use args::Args;
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let mut sites = &args.fleet.sites(site)?.selected[..];
     if args.diff || args.plain().upgrade {
         sites = crate::fleet::only_first(sites, report);
@@ -32,7 +26,7 @@ pub(crate) fn run(
     let mut results = ManuallyDrop::new(Vec::new());
     let mut secret_names = Vec::new();
     for workspace in sites {
-        match lint(args, workspace, global, report) {
+        match lint(args, workspace, report) {
             Ok(linted) => {
                 results.push(linted);
                 secret_names.push(workspace.settings.secrets());
@@ -48,33 +42,28 @@ pub(crate) fn run(
     }
 
     let text = if args.diff {
-        results.iter().map(|it| fix::diff(&it.fixes, global.colors(&io::stdout()))).collect()
+        results.iter().map(|it| fix::diff(&it.fixes, report.global.colors(&io::stdout()))).collect()
     } else {
-        output::render(args, &results, &secret_names, global)
+        output::render(args, &results, &secret_names, report.global)
     };
     let mut findings = results.iter().flat_map(|it| &it.report.findings);
-    if args.diff && !text.is_empty() || findings.any(|finding| args.fails_on(finding, global)) {
+    if args.diff && !text.is_empty()
+        || findings.any(|finding| args.fails_on(finding, report.global))
+    {
         status = status.joined(Status::Found);
     }
     let lines = Lines::wrapped_if(args.format == output::Format::Text && !args.diff);
-    terminal::show(status, global, lines, |out| out.write_all(text.as_bytes()))
+    terminal::show(status, report.global, lines, |out| out.write_all(text.as_bytes()))
 }
 
 /// Checks one site, and writes its fixes.
-fn lint(
-    args: &Args,
-    workspace: &Workspace,
-    global: Global,
-    report: &Report,
-) -> Result<Linted, Diagnostics> {
+fn lint(args: &Args, workspace: &Workspace, report: &Report) -> Result<Linted, Diagnostics> {
     let linted = report.while_asking(workspace, "checking", || workspace.lint(&args.plain()))?;
     let sources = &linted.sources;
     for notice in &linted.report.notices {
         report.show(&output::for_people(notice).into(), sources);
     }
-    if global.verbose {
-        report.list_sorted([&**sources, workspace.sources()]);
-    }
+    report.list_sorted([&**sources, workspace.sources()]);
     if args.diff {
         report.show(&fix::summary("would fix", &linted).into(), sources);
     } else if args.fix && report.may_go_on().is_ok() {

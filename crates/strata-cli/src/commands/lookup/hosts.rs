@@ -16,12 +16,7 @@ use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line, usage};
 use crate::{output, terminal};
 
-pub(super) fn run(
-    args: &Args,
-    sites: &[Workspace],
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(super) fn run(args: &Args, sites: &[Workspace], report: &Report) -> Result<Status, Failure> {
     if let Some(option) = args.single_host_option() {
         let message = format!("`--hosts` cannot be used with `{option}`");
         return Err(usage(message, "look up one key, or select one host with `--node`").into());
@@ -29,10 +24,10 @@ pub(super) fn run(
     let mut status = Status::NotFound;
     let mut fields = JoinedFields::default();
     for site in sites {
-        status = status.joined(ask(args, site, &mut fields, global, report)?);
+        status = status.joined(ask(args, site, &mut fields, report)?);
     }
     if !fields.is_empty() {
-        output::print(&fields.into_record(), args.format(), global)?;
+        output::print(&fields.into_record(), args.format(), report.global)?;
     }
     Ok(status)
 }
@@ -42,7 +37,6 @@ fn ask(
     args: &Args,
     workspace: &Workspace,
     fields: &mut JoinedFields,
-    global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     let sources = workspace.sources();
@@ -60,12 +54,10 @@ fn ask(
         fields.add(Some(&workspace.0), fields_of(&found, args));
         fields.add(Some(&workspace.0), [("sites", list([workspace.record()]))]);
     } else {
-        terminal::show_text(&text_of(&found, args, global), global)?;
+        terminal::show_text(&text_of(&found, args, report.global), report.global)?;
     }
     report.show(&found.messages, sources);
-    if global.verbose {
-        report.list_sorted([&**sources]);
-    }
+    report.list_sorted([&**sources]);
     Ok(found.status.into())
 }
 

@@ -14,24 +14,18 @@ use strata_repository::Settings;
 use strata_workspace::lookup::LookupStatus;
 
 use crate::fleet;
-use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 pub(crate) use args::Args;
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     // Freeing a large site takes time, and the program is about to end.
     let sites = &*args.sites(site)?.leak();
     if args.wants_table() {
-        table::run(args, sites, global, report)
+        table::run(args, sites, report)
     } else if args.wants_hosts(&sites[0]) {
-        hosts::run(args, sites, global, report)
+        hosts::run(args, sites, report)
     } else {
-        one_host::run(args, &fleet::only_first(sites, report)[0], global, report)
+        one_host::run(args, &fleet::only_first(sites, report)[0], report)
     }
 }
 

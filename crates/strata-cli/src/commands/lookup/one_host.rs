@@ -13,7 +13,6 @@ use strata_workspace::lookup::{Lookup, LookupStatus, Output};
 
 use super::explain::Explainer;
 use super::{Args, variables};
-use crate::global::Global;
 use crate::layers;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
@@ -21,18 +20,12 @@ use crate::terminal;
 
 struct Printer<'a> {
     args: &'a Args,
-    global: Global,
     report: &'a Report,
     workspace: &'a Workspace,
     host: &'a HostAnswers,
 }
 
-pub(super) fn run(
-    args: &Args,
-    workspace: &Workspace,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(super) fn run(args: &Args, workspace: &Workspace, report: &Report) -> Result<Status, Failure> {
     let failed = |errors: Diagnostics| {
         report.show(&errors, workspace.sources());
         Failure::Shown(LookupStatus::of_errors(&errors).into())
@@ -45,9 +38,9 @@ pub(super) fn run(
         return Ok(Status::Invalid);
     }
     report.may_go_on()?;
-    let request = args.for_one_host(global).map_err(failed)?;
+    let request = args.for_one_host(report.global).map_err(failed)?;
     let lookup = workspace.lookup(&facts, &request).map_err(failed)?;
-    Printer { args, global, report, workspace, host: &lookup.host }.print(&lookup)?;
+    Printer { args, report, workspace, host: &lookup.host }.print(&lookup)?;
     Ok(lookup.status(&request).into())
 }
 
@@ -57,7 +50,7 @@ impl Printer<'_> {
         self.show(&lookup.warnings);
         self.show(&lookup.errors);
         // A script must not get a value that a warning puts in doubt.
-        let warns_first = self.global.strict && matches!(lookup.output, Output::Value(..));
+        let warns_first = self.report.global.strict && matches!(lookup.output, Output::Value(..));
         if warns_first {
             self.show(&self.host.warnings);
             self.report.may_go_on()?;
@@ -71,7 +64,7 @@ impl Printer<'_> {
         for note in &self.host.notes {
             self.show(note);
         }
-        self.report.list_files(self.global.verbose || self.args.debug, &self.host.sources);
+        self.report.list_files(self.report.global.verbose || self.args.debug, &self.host.sources);
         Ok(())
     }
 
@@ -110,7 +103,10 @@ impl Printer<'_> {
         let value = Value::map(found.iter().map(entry).collect::<Map>());
         let is_settings = self.workspace.about().is_plain;
         let blame = if is_settings { output::settings::blame } else { output::blame::text };
-        terminal::show_data(&blame(&value, &self.host.sources, self.global), self.global)
+        terminal::show_data(
+            &blame(&value, &self.host.sources, self.report.global),
+            self.report.global,
+        )
     }
 
     fn revealed(&self) -> Marks {
@@ -142,9 +138,9 @@ impl Printer<'_> {
             }
             Format::Yaml if about.is_plain => {
                 let text = output::settings::yaml(shown, &self.host.sources);
-                terminal::show_data(&text, self.global)?;
+                terminal::show_data(&text, self.report.global)?;
             }
-            format => output::print(shown, format, self.global)?,
+            format => output::print(shown, format, self.report.global)?,
         }
         self.show(&warnings);
         Ok(())
@@ -167,13 +163,13 @@ impl Printer<'_> {
 
         let mut parts = Vec::from_iter(options.as_ref().map(|(text, _)| text.clone()));
         for (key, explanation) in explained {
-            let writer = Explainer { fleet, host: 0, key, sources, global: self.global };
+            let writer = Explainer { fleet, host: 0, key, sources, global: self.report.global };
             let mut text = writer.text(explanation, self.args.detail());
             if let Some(fleet) = fleet.filter(|_| !self.args.all) {
-                text.push_str(&variables::text(fleet, 0, self.global.verbose));
+                text.push_str(&variables::text(fleet, 0, self.report.global.verbose));
             }
             parts.push(text);
         }
-        terminal::show_text(&(parts.join("\n") + after_explanation), self.global)
+        terminal::show_text(&(parts.join("\n") + after_explanation), self.report.global)
     }
 }

@@ -21,7 +21,6 @@ use strata_repository::Settings;
 use strata_value::{Marks, Value};
 
 use super::now;
-use crate::global::Global;
 use crate::output::{self, Format, as_data};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
@@ -56,7 +55,7 @@ pub(crate) struct Args {
     context: ContextArgs,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
     let mut outside = args.context.outside(&args.file, args.context.servers.fetcher());
@@ -65,9 +64,9 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let has_failed = outside.has_failed();
     warnings.extend(outside.warnings());
     report.show(&warnings, &sources);
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     match rendering {
-        Ok(Rendering::Manifest(value)) => output::print(&value, Format::Yaml, global)?,
+        Ok(Rendering::Manifest(value)) => output::print(&value, Format::Yaml, report.global)?,
         Ok(Rendering::Text(text)) => output::write(&text)?,
         Err(errors) => {
             report.show(&errors, &sources);

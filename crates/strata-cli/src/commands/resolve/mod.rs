@@ -21,17 +21,17 @@ use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
 use crate::{remote, terminal};
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
     let (result, trace) = resolve(args, &sources, &mut warnings);
     report.show(&warnings, &sources);
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     if let Some(trace) = &trace {
-        explain(args, global, trace, result.as_ref().ok(), &sources)?;
+        explain(args, report.global, trace, result.as_ref().ok(), &sources)?;
     }
     match result {
-        Ok(data) if trace.is_none() => print(args, global, report, &data).map(|()| Status::Success),
+        Ok(data) if trace.is_none() => print(args, report, &data).map(|()| Status::Success),
         Ok(_) => Ok(Status::Success),
         Err(mut errors) => {
             errors.sort();
@@ -94,7 +94,7 @@ fn read(
     Ok(Given { document, overrides, environment })
 }
 
-fn print(args: &Args, global: Global, report: &Report, data: &Value) -> Result<(), Failure> {
+fn print(args: &Args, report: &Report, data: &Value) -> Result<(), Failure> {
     let data = match &args.query {
         Some(path) => {
             let data = plain_data(data);
@@ -117,8 +117,12 @@ fn print(args: &Args, global: Global, report: &Report, data: &Value) -> Result<(
     match args.form() {
         Form::Env => assignments(Quoting::None),
         Form::Common(Format::Env) => assignments(Quoting::Shell),
-        Form::Common(Format::Yaml) => output::print(&plain_data(&data), Format::Yaml, global),
-        Form::Common(format) => output::print(&whole_numbers(&plain_data(&data)), format, global),
+        Form::Common(Format::Yaml) => {
+            output::print(&plain_data(&data), Format::Yaml, report.global)
+        }
+        Form::Common(format) => {
+            output::print(&whole_numbers(&plain_data(&data)), format, report.global)
+        }
     }
 }
 

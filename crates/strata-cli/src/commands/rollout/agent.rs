@@ -28,21 +28,16 @@ enum Process {
     Journal,
 }
 
-pub(crate) fn run(args: &AgentArgs, global: Global, report: &Report) -> Status {
+pub(crate) fn run(args: &AgentArgs, report: &Report) -> Status {
     let sources = SourceMap::default();
-    args.run(&sources, global, report).unwrap_or_else(|errors| {
+    args.run(&sources, report).unwrap_or_else(|errors| {
         report.show(&errors, &sources);
         status_of(&errors)
     })
 }
 
 impl AgentArgs {
-    fn run(
-        &self,
-        sources: &SourceMap,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Diagnostics> {
+    fn run(&self, sources: &SourceMap, report: &Report) -> Result<Status, Diagnostics> {
         let state = HostState::new(self.root.as_deref())?;
         if (self.pause.is_some() || self.resume) && state.is_personal() && !state.has_agent() {
             return Err(usage("only root can pause or resume this host", "use `sudo`"));
@@ -55,7 +50,7 @@ impl AgentArgs {
             return state.end_pause().map(|_| Status::Success);
         }
         if self.check_sources {
-            let config = self.config(sources, global, report)?;
+            let config = self.config(sources, report)?;
             return check_sources(&config, &self.options(&config), &state)
                 .map(|()| Status::Success);
         }
@@ -66,13 +61,13 @@ impl AgentArgs {
         {
             return Ok(status);
         }
-        let process = match global.message_format {
+        let process = match report.global.message_format {
             MessageFormat::Json => Process::Json,
             _ if is_in_journal() => Process::Journal,
             _ => Process::Text,
         };
         let start = || {
-            let config = self.config(sources, global, report)?;
+            let config = self.config(sources, report)?;
             Agent::start(&config, self.options(&config), &process)
         };
         let agent = match start() {
@@ -105,13 +100,8 @@ impl AgentArgs {
         options
     }
 
-    fn config(
-        &self,
-        sources: &SourceMap,
-        global: Global,
-        report: &Report,
-    ) -> Result<Config, Diagnostics> {
-        let invocation = self.invocation(global);
+    fn config(&self, sources: &SourceMap, report: &Report) -> Result<Config, Diagnostics> {
+        let invocation = self.invocation(report.global);
         // A file that cannot be seen must give an error, not the next file.
         let found = invocation.files.iter().find(|path| !matches!(path.try_exists(), Ok(false)));
         let mut config = Config::default();
@@ -128,9 +118,9 @@ impl AgentArgs {
             // A timer's run must not fail because the service has the port.
             config.monitor_port = None;
         }
-        if global.quiet {
+        if report.global.quiet {
             config.log_level = Level::Error;
-        } else if global.verbose {
+        } else if report.global.verbose {
             config.log_level = Level::Debug;
         }
         Ok(config.with(invocation))

@@ -15,23 +15,18 @@ use crate::global::Global;
 use crate::output::print_result;
 use crate::report::{Failure, Report, Status};
 
-pub(crate) fn run(
-    args: &PublishArgs,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &PublishArgs, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
-    let published = args.publish(site, &sources, global, report);
-    report.list_files(global.verbose, &sources);
+    let published = args.publish(site, &sources, report);
+    report.list_read(&sources);
     let published = published.map_err(|errors| {
         report.show(&errors, &sources);
         status_of(&errors)
     })??;
     let status = if published.problems.has_errors() { Status::Found } else { Status::Success };
     let printed = print_result(status, |out| {
-        if !global.quiet {
-            for line in summary(&published, global) {
+        if !report.global.quiet {
+            for line in summary(&published, report.global) {
                 writeln!(out, "{}", shown("", &line, false))?;
             }
         }
@@ -57,7 +52,6 @@ impl PublishArgs {
         &self,
         site: &Settings,
         sources: &Arc<SourceMap>,
-        global: Global,
         report: &Report,
     ) -> Result<Result<Published, Status>, Diagnostics> {
         let mut options = PublishOptions::default();
@@ -87,7 +81,7 @@ impl PublishArgs {
             })?;
         } else {
             release.check_project()?;
-            let compiled = self.compile(&release, sources, global, report);
+            let compiled = self.compile(&release, sources, report);
             match compiled.unwrap_or_else(|failure| show(failure, report, sources)) {
                 Status::Success => {}
                 status => return Ok(Err(status)),
@@ -104,7 +98,6 @@ impl PublishArgs {
         &self,
         release: &PendingRelease<'_>,
         sources: &Arc<SourceMap>,
-        global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
         let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
@@ -116,7 +109,7 @@ impl PublishArgs {
         // After the store has failed once, the other hosts get that error. Otherwise each would wait in turn.
         let store_error = OnceLock::<Diagnostics>::new();
         let batch = HostBatch { project: &project, hosts: &hosts, sources };
-        let outcome = batch.run(global, |host, facts| {
+        let outcome = batch.run(report, |host, facts| {
             let catalog = project.compile(&host.name, facts)?;
             if let Some(errors) = store_error.get() {
                 return Err(manifest::Failure::of_operation(errors.clone()));

@@ -17,7 +17,6 @@ use strata_site::test::{Test, Verdict};
 use strata_workspace::{TestOptions, Tested};
 
 use crate::fleet::FleetOptions;
-use crate::global::Global;
 use crate::interrupt;
 use crate::output::brief::{Brief, count};
 use crate::report::{Failure, Report, Status, one_line};
@@ -58,12 +57,7 @@ pub(crate) struct Args {
     pub(crate) fleet: FleetOptions,
 }
 
-pub(crate) fn run(
-    args: &Args,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let sites = args.fleet.sites(site)?;
     let options = TestOptions {
         files: args.files.clone(),
@@ -80,9 +74,7 @@ pub(crate) fn run(
     for (site, Tested { tests, verdicts, fleet, selected, unchecked, repository, .. }) in all {
         let sources = site.sources();
         report.show_warnings(site);
-        if global.verbose {
-            report.list_sorted([&**sources]);
-        }
+        report.list_sorted([&**sources]);
         let incomplete = tests.iter().zip(verdicts).filter(|(_, it)| it.is_incomplete);
         let incomplete: Vec<_> = incomplete.map(|(test, _)| test).collect();
         if !incomplete.is_empty() {
@@ -99,13 +91,13 @@ pub(crate) fn run(
             has_samples: fleet.has_samples(),
             noun: fleet.noun(),
             plain_noun: fleet.plain_noun(),
-            brief: Brief { names: fleet.names().leak(), is_verbose: global.verbose },
+            brief: Brief { names: fleet.names().leak(), is_verbose: report.global.verbose },
             repository,
         });
     }
-    let text = output::render(&results, args.format, global.colors(&io::stdout()));
+    let text = output::render(&results, args.format, report.global.colors(&io::stdout()));
     let lines = Lines::wrapped_if(args.format == Format::Text);
-    terminal::show(status, global, lines, |out| out.write_all(text.as_bytes()))
+    terminal::show(status, report.global, lines, |out| out.write_all(text.as_bytes()))
 }
 
 fn status_of(verdicts: &[Verdict]) -> Status {

@@ -35,12 +35,7 @@ struct SiteTables<'s> {
     tables: Vec<ValueTable>,
 }
 
-pub(super) fn run(
-    args: &Args,
-    sites: &[Workspace],
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(super) fn run(args: &Args, sites: &[Workspace], report: &Report) -> Result<Status, Failure> {
     let mut status = Status::NotFound;
     let mut all = Vec::new();
     for (position, site) in sites.iter().enumerate() {
@@ -58,17 +53,15 @@ pub(super) fn run(
         return Ok(status);
     }
     if !all.is_empty() {
-        print(args, all, global)?;
+        print(args, all, report.global)?;
     }
     for of_site in all {
-        let messages = of_site.messages(args, global);
+        let messages = of_site.messages(args, report.global);
         report.show(&messages, of_site.site.sources());
         let unread = of_site.fleet.unread_levels(&[0], None, &Query::default());
         report.show(&unread, of_site.site.sources());
         status = status.joined(of_site.status().past(&unread).into());
-        if global.verbose {
-            report.list_sorted([&**of_site.site.sources()]);
-        }
+        report.list_sorted([&**of_site.site.sources()]);
     }
     Ok(status)
 }

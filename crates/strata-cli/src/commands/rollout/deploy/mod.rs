@@ -21,7 +21,6 @@ use strata_sources::workers;
 use super::DeployArgs;
 use crate::commands::apply::lines;
 use crate::compiling::show;
-use crate::global::Global;
 use crate::progress::Progress;
 use crate::report::{Failure, Report, Status, usage};
 use crate::{directories, interrupt, remote};
@@ -31,7 +30,6 @@ use print::Printer;
 pub(crate) fn run(
     mut args: DeployArgs,
     site: &Settings,
-    global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     let site = &args.project.find_in(site, &args.host);
@@ -39,11 +37,11 @@ pub(crate) fn run(
     args.project.require_all_layers(site, &args.host);
     let root_module = args.project.root_module();
     let mut options = args.options()?;
-    options.is_strict = global.strict;
+    options.is_strict = report.global.strict;
     let mut identity = args.project.identity().clone();
     identity.prunes |= args.leftovers.prune;
     identity.check()?;
-    let printer = Printer { global, prunes: identity.prunes };
+    let printer = Printer { global: report.global, prunes: identity.prunes };
     options.project = Some(identity.project());
     if !args.host.is_selected() && !root_module.exists() {
         let message = format!("cannot find the directory `{}`", root_module.display());
@@ -80,11 +78,11 @@ pub(crate) fn run(
         sources: &sources,
         failures: Mutex::default(),
     };
-    options.shows_progress = Progress::new(global).is_shown();
+    options.shows_progress = Progress::new(report.global).is_shown();
     options.sudo_password = args.sudo.password()?;
     let compile = |name: &str, facts| compiler.compile(name, facts);
     let mut deployment = Deployment::new(options, &compile)?;
-    if print::wants_log(global) {
+    if print::wants_log(report.global) {
         deployment = deployment.watched_by(&print::log);
     }
     let mut targets: Vec<_> = hosts.iter().map(|host| Target::new(host.name.clone())).collect();

@@ -23,12 +23,7 @@ trait State {
     fn print(&self, global: Global, out: &mut dyn Write) -> io::Result<()>;
 }
 
-pub(crate) fn run(
-    args: &StatusArgs,
-    site: &Settings,
-    global: Global,
-    report: &Report,
-) -> Result<Status, Failure> {
+pub(crate) fn run(args: &StatusArgs, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let state: Result<Box<dyn State>, _> = match &args.from {
         Some(address) => {
@@ -44,12 +39,12 @@ pub(crate) fn run(
         status_of(&errors)
     })?;
     let status = if state.needs_attention() { Status::Found } else { Status::Success };
-    terminal::show(status, global, Lines::wrapped_if(args.format == Format::Text), |out| match args
-        .format
-    {
-        Format::Json => writeln!(out, "{}", state.json()),
-        Format::Text if global.quiet => Ok(()),
-        Format::Text => state.print(global, out),
+    terminal::show(status, report.global, Lines::wrapped_if(args.format == Format::Text), |out| {
+        match args.format {
+            Format::Json => writeln!(out, "{}", state.json()),
+            Format::Text if report.global.quiet => Ok(()),
+            Format::Text => state.print(report.global, out),
+        }
     })
 }
 
