@@ -16,11 +16,20 @@ const BROWSER_TIME: Duration = Duration::from_millis(500);
 /// The time that a browser gets to read a redirecting file.
 const REDIRECT_TIME: Duration = Duration::from_secs(300);
 
+/// Opens a URL in the browser, and warns if that fails.
+pub(crate) fn show(url: &str, has_secret: bool, report: &Report) {
+    if let Err(why) = if has_secret { open_privately(url) } else { open(url) } {
+        let warning = Diagnostic::warning("serve-open", format!("cannot start a browser: {why}"));
+        let hint = "open the address yourself, or set `BROWSER` to a program";
+        report.show_plain(warning.hint(hint));
+    }
+}
+
 /// Opens a URL that holds a secret.
 ///
 /// Every user can see a browser's arguments. So the browser gets the path of a file that only this
 /// user can read, and the file redirects to the URL.
-pub(crate) fn open_privately(url: &str) -> io::Result<()> {
+fn open_privately(url: &str) -> io::Result<()> {
     let cache = directories::cache().ok_or_else(|| io::Error::other("`HOME` is not set"))?;
     let directory = cache.join("redirects");
     fs::create_dir_all(&directory)?;
@@ -51,16 +60,8 @@ fn remove_old_redirects(directory: &Path) {
     }
 }
 
-pub(crate) fn warn_of_failure(opened: io::Result<()>, report: &Report) {
-    if let Err(why) = opened {
-        let warning = Diagnostic::warning("serve-open", format!("cannot start a browser: {why}"));
-        let hint = "open the address yourself, or set `BROWSER` to a program";
-        report.show_plain(warning.hint(hint));
-    }
-}
-
 /// Opens a URL or a file.
-pub(crate) fn open(target: &str) -> io::Result<()> {
+fn open(target: &str) -> io::Result<()> {
     let command = command();
     let line = command.to_string_lossy();
     // The path of a program may have spaces.

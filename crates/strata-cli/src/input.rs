@@ -25,8 +25,9 @@ pub(crate) fn syntax_errors(tree: &Tree, file: &SourceFile) -> Diagnostics {
     errors
 }
 
-pub(crate) fn standard() -> Result<Vec<u8>, ReadError> {
-    at_most(Path::new("-"), MAX_BYTES)
+/// Returns the extension in lower case.
+pub(crate) fn extension(path: &Path) -> Option<String> {
+    Some(path.extension()?.to_str()?.to_ascii_lowercase())
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -41,8 +42,7 @@ pub(crate) enum Notation {
 
 impl Notation {
     pub(crate) fn of_path(path: &Path) -> Option<Self> {
-        let extension = path.extension()?.to_str()?.to_ascii_lowercase();
-        match extension.as_str() {
+        match extension(path)?.as_str() {
             "json" => Some(Self::Json),
             "yaml" | "yml" | "eyaml" => Some(Self::Yaml),
             "hcl" | "tf" | "tfvars" | "tofu" | "nomad" | "pkr" => Some(Self::Hcl),

@@ -44,16 +44,6 @@ pub(crate) struct Args {
 }
 
 impl Args {
-    /// Reads a document from a file, standard input (`-`) or a server.
-    pub(crate) fn read(
-        &self,
-        source: &str,
-        sources: &SourceMap,
-        warnings: &mut Diagnostics,
-    ) -> Result<Arc<SourceFile>, Diagnostics> {
-        read(source, || self.fetcher(), sources, warnings)
-    }
-
     /// The fetcher connects on first use.
     pub(crate) fn fetcher(&self) -> Fetcher {
         // If this fails, a signal may leave a harmless temporary file in the cache.
@@ -112,7 +102,9 @@ impl Args {
     }
 }
 
-/// Like [`Args::read`], with the caller's fetcher. A failure to cache the document is only a warning.
+/// Reads a document from a file, standard input (`-`) or a server.
+///
+/// A failure to cache the document is only a warning.
 pub(crate) fn read<F: Borrow<Fetcher>>(
     source: &str,
     fetcher: impl FnOnce() -> F,

@@ -209,7 +209,7 @@ impl Report {
         self.list_files(self.global.verbose, sources);
     }
 
-    /// Lists the files that were read.
+    /// Lists the files that were read, if that `is_wanted`.
     pub(crate) fn list_files(&self, is_wanted: bool, sources: &SourceMap) {
         if !is_wanted {
             return;
@@ -257,7 +257,7 @@ impl Report {
         self.list_read(&sorted);
     }
 
-    pub(crate) fn failure(&self, failure: Failure) -> Status {
+    fn failure(&self, failure: Failure) -> Status {
         match failure {
             Failure::Usage(diagnostics) => {
                 self.show_plain(diagnostics);

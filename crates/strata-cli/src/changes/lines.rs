@@ -4,17 +4,11 @@
 
 use strata_site::diff::layout::{Block, Line, Piece, Style};
 
-use crate::output::brief::{painted, width};
+use crate::output::brief::{BOLD_RED, FAINT, GREEN, RED, YELLOW, painted, width};
 use crate::output::host_names::HostNames;
 
-// The ANSI codes of the styles.
+// The ANSI codes of further styles.
 const UNSTYLED: &str = "";
-pub(super) const BOLD: &str = "1";
-const FAINT: &str = "2";
-const RED: &str = "31";
-const GREEN: &str = "32";
-const YELLOW: &str = "33";
-const BOLD_RED: &str = "1;31";
 const REVERSED_RED: &str = "7;31";
 const REVERSED_GREEN: &str = "7;32";
 

@@ -4,9 +4,9 @@ use std::io::{self, Write};
 
 use strata_site::diff::layout::{Block, Layout};
 
-use super::lines::{self, BOLD};
+use super::lines;
 use crate::global::Global;
-use crate::output::brief::{Brief, painted, width};
+use crate::output::brief::{BOLD, Brief, painted, width};
 use crate::output::host_names::HostNames;
 use crate::terminal;
 

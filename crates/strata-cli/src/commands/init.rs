@@ -13,11 +13,10 @@ use strata_kind_puppet::repository::Survey;
 use strata_kind_settings::{EnvironmentTables, files_of_environment, table_of_patterns};
 use strata_repository::Settings;
 use strata_site::host_name;
-use strata_sources::publish::PublishError;
+use strata_sources::publish::{self, PublishError};
 use strata_workspace::draft::{SiteFile, first_files};
 use strata_workspace::{Sites, Workspace, load_settings};
 
-use crate::files;
 use crate::output::brief::{aligned, count, first_of};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::tree::TreeOptions;
@@ -155,7 +154,7 @@ fn create(path: &Path, text: &str) -> Result<(), PublishError> {
         fs::create_dir_all(directory)
             .map_err(|source| PublishError::Io { path: path.to_owned(), source })?;
     }
-    files::write(path, None, text.as_bytes())
+    publish::create(path, text.as_bytes())
 }
 
 fn cannot_write(error: &PublishError) -> Diagnostic {

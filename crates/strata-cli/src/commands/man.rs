@@ -35,10 +35,8 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
         };
         let error =
             Diagnostic::error("io", format!("cannot write to `{}`: {error}", directory.slashed()));
-        return Ok(report.errors(
-            &error.hint("give `--out-dir` a directory that you can write to").into(),
-            &strata_diagnostics::SourceMap::default(),
-        ));
+        report.show_plain(error.hint("give `--out-dir` a directory that you can write to"));
+        return Ok(Status::Operational);
     }
     let command = args.command.iter().try_fold(&strata, |parent, name| find(parent, name))?;
     let mut out = io::stdout().lock();

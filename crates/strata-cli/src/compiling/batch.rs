@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_kind_project::compile::{ProjectCompiler, ProjectHost};
 use strata_manifest::{Cause, Failure};
 use strata_site::parallel;
@@ -110,9 +110,7 @@ impl BatchOutcome<'_> {
         if missing > 0 {
             summary = summary.note(format!("{missing} skipped, because the run was interrupted"));
         }
-        let mut diagnostics = Diagnostics::new();
-        diagnostics.push(summary);
-        report.show(&diagnostics, sources);
+        report.show(&summary.into(), sources);
         if missing > 0 { Status::Operational } else { failures.status() }
     }
 }

@@ -7,18 +7,13 @@ use strata_manifest::{Cause, Failure};
 
 use crate::report::{Report, Status};
 
-pub(crate) fn status(cause: Cause) -> Status {
-    match cause {
+pub(crate) fn show(failure: Failure, report: &Report, sources: &SourceMap) -> Status {
+    let status = match failure.cause {
         Cause::Configuration => Status::Invalid,
         Cause::Operation => Status::Operational,
-    }
-}
-
-pub(crate) fn show(failure: Failure, report: &Report, sources: &SourceMap) -> Status {
-    let mut diagnostics = Diagnostics::new();
-    diagnostics.extend(failure.diagnostics);
-    report.show(&diagnostics, sources);
-    status(failure.cause)
+    };
+    report.show(&failure.into(), sources);
+    status
 }
 
 /// The errors of a fleet. An error that several hosts share is stored and shown once.
@@ -47,14 +42,13 @@ const SHOWN: usize = 20;
 impl<'h> Failures<'h> {
     pub(crate) fn add(&mut self, host: &'h str, failure: Failure, sources: &SourceMap) {
         self.hosts += 1;
-        let mut errors = Diagnostics::new();
-        errors.extend(failure.diagnostics);
+        let cause = failure.cause;
+        let errors = Diagnostics::from(failure);
         let texts: Vec<String> = errors.concise(sources).collect();
         for (at, (error, text)) in errors.into_iter().zip(texts).enumerate() {
             let known = *self.by_text.entry(text).or_insert(self.errors.len());
             let Some(shared) = self.errors.get_mut(known) else {
-                let (cause, hosts) = (failure.cause, vec![host]);
-                self.errors.push(Shared { error, cause, at, hosts });
+                self.errors.push(Shared { error, cause, at, hosts: vec![host] });
                 continue;
             };
             shared.at = shared.at.min(at);

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use strata_codec::{Limits, decode, yaml};
+use strata_codec::{Limits, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_eval::{Compiler, DataError, of_data};
 use strata_syntax::{Parsed, json, parse_body, schema};
@@ -13,9 +13,7 @@ use crate::input::{self, Notation};
 
 /// Strings in JSON and YAML are literal. HCL expressions may call functions, but see no variables.
 pub(super) fn variables(path: &Path, sources: &SourceMap) -> Result<Map, Diagnostics> {
-    let name = input::name(path);
-    let bytes = input::bytes(path).map_err(|error| *error)?;
-    let file = sources.add(name.as_str(), decode(&name, bytes)?);
+    let file = input::source(path, sources)?;
     file.hide_values();
     let text = file.text().as_ref();
     let scope = super::functions_alone();

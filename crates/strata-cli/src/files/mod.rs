@@ -10,4 +10,4 @@ pub(crate) use condition::{Condition, Trial, describe};
 pub(crate) use language::{has_hcl_extension, is_code, is_other_language};
 pub(crate) use outlines::{FileOptions, outline, templates_note};
 pub(crate) use search::{Search, find};
-pub(crate) use write::{Draft, replace_all, write};
+pub(crate) use write::{Draft, replace_all};

@@ -17,14 +17,6 @@ pub(crate) struct Draft<'d> {
     pub(crate) new: &'d [u8],
 }
 
-/// The one way in which `fmt`, `edit`, `--fix` and `init` write. `old` is `None` for a new file.
-pub(crate) fn write(path: &Path, old: Option<&[u8]>, new: &[u8]) -> Result<(), PublishError> {
-    match old {
-        Some(old) => publish::replace(path, old, new),
-        None => publish::create(path, new),
-    }
-}
-
 /// Replaces several files. The changes can depend on each other, so this checks all files before it
 /// writes any. `again` is what the user should run after a failure.
 pub(crate) fn replace_all(
@@ -49,7 +41,7 @@ pub(crate) fn replace_all(
         check_writable(draft).map_err(|error| cannot_write(draft.name, error, 0))?;
     }
     for (written, Draft { name, old, new }) in drafts.iter().enumerate() {
-        write(Path::new(name), Some(old), new)
+        publish::replace(Path::new(name), old, new)
             .map_err(|error| cannot_write(name, error, written))?;
     }
     Ok(())

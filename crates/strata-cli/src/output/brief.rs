@@ -9,6 +9,15 @@ use strata_value::Value;
 
 use crate::report::one_line;
 
+// The styles for `painted`.
+pub(crate) const BOLD: &str = "1";
+pub(crate) const FAINT: &str = "2";
+pub(crate) const RED: &str = "31";
+pub(crate) const GREEN: &str = "32";
+pub(crate) const YELLOW: &str = "33";
+pub(crate) const CYAN: &str = "36";
+pub(crate) const BOLD_RED: &str = "1;31";
+
 const MAX_NAMES: usize = 5;
 const MAX_LOCATIONS: usize = 3;
 

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use strata_hiera::{PlaceRow, Standing};
 use strata_site::Location;
 use strata_site::State;
+use strata_site::model::reason::optional;
 use strata_site::records::{self, list, number, record};
 use strata_value::Value;
 
@@ -102,21 +103,19 @@ fn place(location: Option<&Location>) -> String {
 }
 
 pub(crate) fn records(steps: &[Step]) -> Value {
-    let location =
-        |it: &Option<Location>| ("location", it.as_ref().map_or(Value::NULL, records::location));
     let source = |source: &Source| {
         let mut fields = vec![
             ("outcome", Value::string(source.outcome.name())),
             ("name", Value::string(&source.name)),
         ];
         fields.extend(source.value.iter().flat_map(|it| records::state(&State::Value(it.clone()))));
-        fields.push(location(&source.location));
+        fields.push(("location", optional(source.location.as_ref())));
         record(fields)
     };
     list(steps.iter().map(|step| {
         let mut fields = vec![("depth", number(step.depth)), ("name", Value::string(&step.name))];
         fields.extend(records::state(&step.state));
-        fields.push(location(&step.location));
+        fields.push(("location", optional(step.location.as_ref())));
         fields.push(("sources", list(step.sources.iter().map(source))));
         record(fields)
     }))

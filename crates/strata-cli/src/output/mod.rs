@@ -105,18 +105,17 @@ pub(crate) fn print_result(
     Ok(status)
 }
 
-fn cannot(format: &str, why: impl std::fmt::Display) -> Diagnostics {
+fn cannot(format: &str, why: impl std::fmt::Display) -> Diagnostic {
     Diagnostic::error("output-format", format!("cannot write the value as {format}: {why}"))
         .hint("choose another `--format`")
-        .into()
 }
 
 fn compact(value: &Value) -> Result<String, Diagnostics> {
     strata_value::json::write(value, &strata_value::json::Options::default())
-        .map_err(|failure| cannot("JSON", failure))
+        .map_err(|failure| cannot("JSON", failure).into())
 }
 
 fn hcl(value: &Value) -> Result<String, Diagnostics> {
     let body = value.as_map().and_then(map_to_body);
-    body.unwrap_or_else(|| value_to_expression(value)).map_err(|why| cannot("HCL", why))
+    body.unwrap_or_else(|| value_to_expression(value)).map_err(|why| cannot("HCL", why).into())
 }

@@ -115,7 +115,7 @@ fn write(all: &[Variable<'_>]) -> Result<String, Diagnostics> {
 
 fn as_map(value: &Value) -> Result<&Map, Diagnostics> {
     let not_a_map = || cannot("variables", format!("it is {}, not a map", value.kind_phrase()));
-    value.as_map().ok_or_else(not_a_map)
+    Ok(value.as_map().ok_or_else(not_a_map)?)
 }
 
 impl<'v> Variable<'v> {
@@ -133,8 +133,6 @@ impl<'v> Variable<'v> {
     }
 
     fn error(&self, why: &str) -> Diagnostics {
-        let mut errors = Diagnostics::new();
-        errors.extend(cannot("variables", why).into_iter().map(|it| it.at(self.span(), "")));
-        errors
+        cannot("variables", why).at(self.span(), "").into()
     }
 }

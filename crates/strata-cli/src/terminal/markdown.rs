@@ -3,12 +3,10 @@
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
 use super::wrap::push_wrapped;
-use crate::output::brief::painted;
+use crate::output::brief::{BOLD, CYAN, painted};
 
 /// Longer lines of prose are hard to read.
 const MAX_COLUMNS: usize = 100;
-const BOLD: &str = "1";
-const CYAN: &str = "36";
 
 pub(crate) fn render(markdown: &str, columns: usize, color: bool) -> String {
     let mut page = Page { columns: columns.min(MAX_COLUMNS), color, ..Page::default() };

@@ -2,15 +2,10 @@
 
 use strata_apply::{Event, Leftover, Mode, Outcome};
 
-use crate::output::brief::painted;
+use crate::output::brief::{CYAN, GREEN, RED, YELLOW, painted};
 
 /// More actions than these, such as those for a whole tree, get a line each.
 const MAX_INLINE_ACTIONS: usize = 12;
-
-pub(in crate::commands) const RED: &str = "31";
-pub(in crate::commands) const GREEN: &str = "32";
-pub(in crate::commands) const YELLOW: &str = "33";
-const CYAN: &str = "36";
 
 /// A style, and a text that may have control characters.
 pub(in crate::commands) type Line = (&'static str, String);

@@ -6,8 +6,9 @@ use serde_json::{Value as Json, json};
 use strata_apply::{Event, Mode, Outcome, Run, Tally};
 
 use super::Format;
-use super::lines::{self, RED, YELLOW};
+use super::lines;
 use crate::global::Global;
+use crate::output::brief::{RED, YELLOW};
 
 /// Each outcome with its name in the JSON summary, and its words in a plan.
 const COUNTS: [(Outcome, &str, &str); 8] = [

@@ -42,16 +42,13 @@ impl SourceArgs {
             let sources = Arc::default();
             let compiled = self.compile(&options, site, &sources, report);
             report.list_read(&sources);
-            return match compiled {
-                Ok((bundle, facts)) => {
-                    let mut resources = self.resources_of(&bundle, &options)?;
-                    if let Some(owner) = &mut resources.owner {
-                        owner.facts = facts;
-                    }
-                    run(resources, bundle.digest().to_string(), &options, &sources)
-                }
-                Err(failure) => Ok(compiling::show(failure, report, &sources)),
-            };
+            let (bundle, facts) =
+                compiled.map_err(|failure| compiling::show(failure, report, &sources))?;
+            let mut resources = self.resources_of(&bundle, &options)?;
+            if let Some(owner) = &mut resources.owner {
+                owner.facts = facts;
+            }
+            return run(resources, bundle.digest().to_string(), &options, &sources);
         }
         // Not `servers.fetcher()`, which would let a signal end the run in the middle of a resource.
         let mut outside = self.context.outside(&self.file, Fetcher::new(options.fetch.clone()));
@@ -60,12 +57,12 @@ impl SourceArgs {
             report.show(errors, &sources);
             Status::of_errors(errors, &["io", remote::FETCH])
         };
-        let file = match self.read(&mut outside, &options, &sources) {
-            Ok(Source::Bundle(resources, digest)) => {
+        let source = self.read(&mut outside, &options, &sources);
+        let file = match source.map_err(|errors| refuse(&errors))? {
+            Source::Bundle(resources, digest) => {
                 return run(*resources, digest, &options, &sources);
             }
-            Ok(Source::Manifest(file)) => file,
-            Err(errors) => return Ok(refuse(&errors)),
+            Source::Manifest(file) => file,
         };
         // The run needs nothing from the site file, so `lint` reports a broken one.
         if let Ok(own_site) = site_file::for_path(&self.file, &SourceMap::default()) {

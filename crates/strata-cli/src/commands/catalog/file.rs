@@ -6,9 +6,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_kind_puppet::Fleet;
 use strata_kind_puppet::catalog::{FinishedFile, HostCatalog, visible_line};
 use strata_site::layers::LayeredFleet;
-use strata_site::parallel;
+use strata_site::{HostId, parallel};
 
-use super::listing::Listing;
 use super::{Command, Format, OPERATIONAL};
 use crate::report::{Failure, Status, one_line, usage};
 use crate::terminal::{self, Lines};
@@ -40,7 +39,8 @@ impl Command<'_> {
         fleet: &Fleet,
         path: &str,
     ) -> Result<(Status, Diagnostics), Failure> {
-        let compiled = match parallel::map_deep(&[0], |host| self.compile(fleet, *host)).remove(0) {
+        let compile = |host: &HostId| fleet.typical_catalog(*host, self.args.explain);
+        let compiled = match parallel::map_deep(&[0], compile).remove(0) {
             Ok(compiled) => compiled,
             Err(errors) => return Ok((Status::of_errors(&errors, &OPERATIONAL), errors)),
         };
@@ -83,9 +83,7 @@ impl Command<'_> {
             return self.json(0, compiled.file_fields(&file, explains)).into();
         }
         if explains && file.binary.is_none() {
-            let color = self.global.colors(&io::stdout());
-            let listing = Listing { is_verbose: self.global.verbose, color };
-            return listing.explained(&compiled.explain_lines(&file.content), "").into();
+            return self.listing().explained(&compiled.explain_lines(&file.content), "").into();
         }
         printable(file.binary.unwrap_or_else(|| file.content.shown().into()))
     }

@@ -80,7 +80,7 @@ impl Listing {
         if text.is_empty() { text } else { format!("← {}", one_line(&text)) }
     }
 
-    fn faint(&self, text: &str) -> String {
+    pub(super) fn faint(&self, text: &str) -> String {
         painted(&one_line(text), "2", self.color)
     }
 }

@@ -30,6 +30,7 @@ use crate::global::Global;
 use crate::output;
 use crate::report::{Failure, Report, Status, one_line, usage};
 use crate::terminal::{Lines, Screen, unless_unread};
+use listing::Listing;
 
 /// Show the resources or files that a host gets
 ///
@@ -166,8 +167,7 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
             "describe it in `strata-hosts.yaml`, run `strata fetch hosts`, or pass `--facts`"
         }));
     } else if host.trusted_variable().is_none() && host.values.is_empty() {
-        let message = "a catalog needs a host";
-        return Err(usage(message, "pass `--node NAME`, or `--facts FILE`"));
+        return Err(usage("a catalog needs a host", "pass `--node NAME`, or `--facts FILE`"));
     } else if host.values.is_empty() {
         let warning =
             Diagnostic::warning("site-no-facts", "the host has no facts, so each is undef");
@@ -213,6 +213,10 @@ impl Command<'_> {
         }
     }
 
+    fn listing(&self) -> Listing {
+        Listing { is_verbose: self.global.verbose, color: self.global.colors(&io::stdout()) }
+    }
+
     fn show(&self, host: HostId) -> Shown {
         let shown = match self.catalogs() {
             Catalogs::Puppet(fleet) => self.of_puppet(fleet, host),
@@ -225,12 +229,8 @@ impl Command<'_> {
         })
     }
 
-    fn compile(&self, fleet: &Fleet, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        fleet.typical_catalog(host, self.args.explain)
-    }
-
     fn of_puppet(&self, fleet: &Fleet, host: HostId) -> Result<Shown, Diagnostics> {
-        let compiled = self.compile(fleet, host)?;
+        let compiled = fleet.typical_catalog(host, self.args.explain)?;
         // A secret title is hidden in the reference, so that no glob can probe it.
         let (resources, matches) =
             select::among(&compiled.catalog.resources, &self.args.resources, |glob, resource| {
@@ -283,8 +283,7 @@ impl Command<'_> {
         resources: &[&Resource],
     ) -> String {
         let name = one_line(self.names[host as usize]);
-        let color = self.global.colors(&io::stdout());
-        let mut page = text::Page::new(compiled, self.args.explain, self.global.verbose, color);
+        let mut page = text::Page::new(compiled, self.args.explain, self.listing());
         if self.args.resources.is_empty() {
             page.summary(&name);
             if !self.is_summary {

@@ -21,27 +21,17 @@ pub(super) struct Page<'c> {
     compiled: &'c HostCatalog,
     explains: bool,
     brief: Brief<'static>,
-    color: bool,
+    listing: Listing,
 }
 
 impl<'c> Page<'c> {
-    pub(super) fn new(
-        compiled: &'c HostCatalog,
-        explains: bool,
-        is_verbose: bool,
-        color: bool,
-    ) -> Self {
-        Self {
-            text: String::new(),
-            compiled,
-            explains,
-            brief: Brief { names: &[], is_verbose },
-            color,
-        }
+    pub(super) fn new(compiled: &'c HostCatalog, explains: bool, listing: Listing) -> Self {
+        let brief = Brief { names: &[], is_verbose: listing.is_verbose };
+        Self { text: String::new(), compiled, explains, brief, listing }
     }
 
     pub(super) fn heading(&mut self, host: &str) {
-        let _ = writeln!(self.text, "{}", painted(&format!("# {host}"), "1", self.color));
+        let _ = writeln!(self.text, "{}", painted(&format!("# {host}"), "1", self.listing.color));
     }
 
     /// Writes one line with the counts, and with how much is not known.
@@ -63,7 +53,8 @@ impl<'c> Page<'c> {
         if !catalog.gaps.is_empty() {
             parts.push(format!("{} that may declare more", count(catalog.gaps.len(), "place")));
         }
-        let _ = writeln!(self.text, "{}  {}", painted(host, "1", self.color), parts.join(", "));
+        let _ =
+            writeln!(self.text, "{}  {}", painted(host, "1", self.listing.color), parts.join(", "));
     }
 
     pub(super) fn whole(&mut self, resources: &[&Resource]) {
@@ -118,21 +109,19 @@ impl<'c> Page<'c> {
     }
 
     fn lines(&mut self, name: &str, content: &Content) {
-        let Self { compiled, explains, color, .. } = *self;
-        let listing = Listing { is_verbose: self.brief.is_verbose, color };
-        let lines = if explains {
-            listing.explained(&compiled.explain_lines(content), "    ")
+        let lines = if self.explains {
+            self.listing.explained(&self.compiled.explain_lines(content), "    ")
         } else {
-            listing.plain(content.lines.iter().map(|line| &line.shown), "    ")
+            self.listing.plain(content.lines.iter().map(|line| &line.shown), "    ")
         };
         let _ = write!(self.text, "  {name}\n{lines}");
     }
 
     fn resource(&mut self, resource: &Resource, shows_lines: bool) {
         let reference = one_line(&resource.reference());
-        let mut line = painted(&reference, "1", self.color);
+        let mut line = painted(&reference, "1", self.listing.color);
         if let Some(location) = self.compiled.location(resource) {
-            line.extend(["  ", &self.faint(&location.to_string())]);
+            line.extend(["  ", &self.listing.faint(&location.to_string())]);
         }
         if resource.is_exported {
             line += if resource.is_collected { "  exported and collected" } else { "  exported" };
@@ -157,7 +146,11 @@ impl<'c> Page<'c> {
                 Some(content) => forms::line(&Value::string(content.shown())),
                 None => forms::line(value),
             };
-            rows.push([name, self.brief.cut(&one_line(&line)), self.faint(&self.origin(value))]);
+            rows.push([
+                name,
+                self.brief.cut(&one_line(&line)),
+                self.listing.faint(&self.origin(value)),
+            ]);
         }
         for [name, value, origin] in aligned(rows) {
             let _ = writeln!(self.text, "{}", format!("  {name}  {value}  {origin}").trim_end());
@@ -204,10 +197,6 @@ impl<'c> Page<'c> {
         for [location, reason] in aligned(rows) {
             let _ = writeln!(self.text, "  {location}  {reason}");
         }
-    }
-
-    fn faint(&self, text: &str) -> String {
-        painted(&one_line(text), "2", self.color)
     }
 }
 

@@ -1,7 +1,6 @@
 //! The files of a kind that has no catalog, such as Ansible.
 
 use std::fmt::Write as _;
-use std::io;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_site::HostId;
@@ -9,7 +8,6 @@ use strata_site::model::WrittenFile;
 use strata_site::records::{list, record};
 
 use super::file::printable;
-use super::listing::Listing;
 use super::{Command, Format, Shown, select};
 use crate::output::brief::{aligned, count, painted};
 use crate::report::{Failure, Status, one_line};
@@ -90,10 +88,6 @@ impl Command<'_> {
             }
         };
         self.print_bytes(path, &bytes, &file.omissions)
-    }
-
-    fn listing(&self) -> Listing {
-        Listing { is_verbose: self.global.verbose, color: self.global.colors(&io::stdout()) }
     }
 }
 

@@ -10,7 +10,6 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_kind_project::compile::{ProjectCompiler, ProjectHost};
 use strata_manifest as manifest;
-use strata_manifest::Cause;
 use strata_manifest::bundle::{self, Encoded};
 use strata_repository::Settings;
 use strata_value::Value;
@@ -150,9 +149,6 @@ fn compile(
 ) -> Result<Encoded, manifest::Failure> {
     let catalog = project.compile(&host.name, facts)?;
     bundle::encode_in(&catalog, host.recorded_name(facts), recorded).map_err(|error| {
-        manifest::Failure {
-            diagnostics: vec![Diagnostic::error("bundle-value", error.to_string())],
-            cause: Cause::Configuration,
-        }
+        manifest::Failure::of_configuration(Diagnostic::error("bundle-value", error.to_string()))
     })
 }

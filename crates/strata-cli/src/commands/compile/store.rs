@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use strata_diagnostics::Diagnostic;
 use strata_files::path::PathExt as _;
+use strata_manifest::Failure;
 use strata_manifest::bundle::{Bundle, Encoded, Project};
-use strata_manifest::{Cause, Failure};
 use strata_sources::publish::{self, PublishError, Publisher};
 
 use crate::input;
@@ -32,7 +32,7 @@ impl<'a> BundleDirectory<'a> {
         {
             let message = format!("cannot create the directory `{}`: {error}", directory.slashed());
             let hint = "check that its parent exists and is writable";
-            return Err(operational(Diagnostic::error("io", message).hint(hint)));
+            return Err(Failure::of_operation(Diagnostic::error("io", message).hint(hint)));
         }
         Self::open(directory, may_replace)
     }
@@ -128,7 +128,7 @@ fn write_out(bundle: &[u8]) -> Result<(), Failure> {
     let mut output = io::stdout().lock();
     output.write_all(bundle).and_then(|()| output.flush()).map_err(|error| {
         let message = format!("cannot write the bundle to standard output: {error}");
-        operational(Diagnostic::error("bundle-write", message))
+        Failure::of_operation(Diagnostic::error("bundle-write", message))
     })
 }
 
@@ -137,7 +137,7 @@ fn existing(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Ok(found) if !found.is_file() => Err(in_the_way(path, "a regular file")),
         _ => input::file(path).map(Some).map_err(|error| {
-            operational(error.diagnostic(&input::name(path), "io", input::CHECK_PATH))
+            Failure::of_operation(error.diagnostic(&input::name(path), "io", input::CHECK_PATH))
         }),
     }
 }
@@ -162,9 +162,5 @@ fn write_error(error: PublishError) -> Failure {
 }
 
 fn refusal(message: String, hint: &str) -> Failure {
-    operational(Diagnostic::error("bundle-write", message).hint(hint))
-}
-
-fn operational(error: Diagnostic) -> Failure {
-    Failure { diagnostics: vec![error], cause: Cause::Operation }
+    Failure::of_operation(Diagnostic::error("bundle-write", message).hint(hint))
 }

@@ -1,6 +1,6 @@
 //! The output of `:help`, `:functions` and `:vars`.
 
-use std::fmt::Write as _;
+use std::fmt::{Display, Write as _};
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_eval::type_expression::type_string;
@@ -13,7 +13,7 @@ pub(super) fn overview() -> String {
     let mut text = String::from("Type an expression to evaluate it, for example `upper(\"a\")`.\n");
     text.push_str("`name = expression` defines a variable for this session.\n\n");
     let rows = COMMANDS.iter().map(|(_, name, argument, does)| {
-        (format!(":{name} {argument}").trim_end().to_owned(), (*does).to_owned())
+        (format!(":{name} {argument}").trim_end().to_owned(), *does)
     });
     let keys = [
         ("Tab", "complete a variable, an attribute or a function"),
@@ -21,7 +21,7 @@ pub(super) fn overview() -> String {
         ("Ctrl-C", "discard the line"),
         ("Ctrl-D", "exit"),
     ];
-    let keys = keys.iter().map(|(key, does)| ((*key).to_owned(), (*does).to_owned()));
+    let keys = keys.map(|(key, does)| (key.to_owned(), does));
     text + &columns(&rows.chain(keys).collect::<Vec<_>>())
 }
 
@@ -35,10 +35,7 @@ pub(super) fn function(name: &str) -> Result<String, Box<Diagnostic>> {
         }));
     };
     let mut text = format!("{}\n\n{}\n", function.signature(name), function.description());
-    let rows: Vec<(String, String)> = function
-        .parameters()
-        .map(|parameter| (parameter.name.to_owned(), parameter.description.to_owned()))
-        .collect();
+    let rows: Vec<_> = function.parameters().map(|it| (it.name, it.description)).collect();
     if !rows.is_empty() {
         let _ = write!(text, "\n{}", columns(&rows));
     }
@@ -48,15 +45,13 @@ pub(super) fn function(name: &str) -> Result<String, Box<Diagnostic>> {
 pub(super) fn functions(part: &str) -> String {
     let part = part.to_lowercase();
     let table = all_functions();
-    let rows: Vec<(String, String)> = table
-        .names()
-        .into_iter()
-        .filter_map(|name| {
-            let description = table.get(Key::new(name))?.description();
-            let is_wanted = name.contains(&part) || description.to_lowercase().contains(&part);
-            is_wanted.then(|| (name.to_owned(), description.to_owned()))
-        })
-        .collect();
+    let mut rows = Vec::new();
+    for name in table.names() {
+        let Some(function) = table.get(Key::new(name)) else { continue };
+        if name.contains(&part) || function.description().to_lowercase().contains(&part) {
+            rows.push((name, function.description()));
+        }
+    }
     if rows.is_empty() { format!("no function matches `{part}`") } else { columns(&rows) }
 }
 
@@ -69,10 +64,11 @@ pub(super) fn variables(variables: &Map) -> String {
     columns(&rows.collect::<Vec<_>>())
 }
 
-fn columns(rows: &[(String, String)]) -> String {
-    let width = rows.iter().map(|(first, _)| first.chars().count()).max().unwrap_or(0);
-    rows.iter().fold(String::new(), |mut text, (first, second)| {
-        let _ = writeln!(text, "  {first:width$}  {second}");
-        text
-    })
+fn columns(rows: &[(impl AsRef<str>, impl Display)]) -> String {
+    let width = rows.iter().map(|(first, _)| first.as_ref().chars().count()).max().unwrap_or(0);
+    let mut text = String::new();
+    for (first, second) in rows {
+        let _ = writeln!(text, "  {:width$}  {second}", first.as_ref());
+    }
+    text
 }

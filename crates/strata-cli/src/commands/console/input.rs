@@ -61,10 +61,6 @@ impl Input {
         Ok(Self::Terminal { editor: Box::new(editor), history: kept })
     }
 
-    pub(super) fn pipe() -> Self {
-        Self::Pipe
-    }
-
     /// Reads until an entry is complete.
     pub(super) fn next(&mut self, variables: impl FnOnce() -> Map) -> Result<Next, Failure> {
         match self {

@@ -63,7 +63,7 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
         session.load();
         Input::terminal(!args.no_history, report)?
     } else {
-        Input::pipe()
+        Input::Pipe
     };
     loop {
         match input.next(|| session.variables())? {
@@ -77,7 +77,7 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
         }
     }
     // An interactive user has seen the errors. Only a script needs the status.
-    Ok(if session.failed() && !on_terminal { Status::Invalid } else { Status::Success })
+    Ok(if session.failed && !on_terminal { Status::Invalid } else { Status::Success })
 }
 
 fn greet() -> io::Result<()> {

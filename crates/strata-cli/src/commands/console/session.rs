@@ -16,7 +16,7 @@ use crate::report::{Failure, Report};
 pub(super) struct Session<'r> {
     context: Context,
     report: &'r Report,
-    failed: bool,
+    pub(super) failed: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,10 +38,6 @@ impl<'r> Session<'r> {
     pub(super) fn load(&mut self) {
         let loaded = self.context.load();
         self.checked(loaded);
-    }
-
-    pub(super) fn failed(&self) -> bool {
-        self.failed
     }
 
     pub(super) fn enter(&mut self, text: &str) -> Result<Flow, Failure> {

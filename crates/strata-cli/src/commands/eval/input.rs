@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_codec::decode;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_edit::convert::Dialect;
 use strata_files::Disk;
@@ -53,9 +52,7 @@ impl Input {
                 directory: None,
             });
         };
-        let name = input::name(path);
-        let bytes = input::bytes(path).map_err(|error| *error)?;
-        let file = sources.add(name.as_str(), decode(&name, bytes)?);
+        let file = input::source(path, sources)?;
         file.hide_values_of_data();
         let notation = Notation::of_path(path).filter(|n| names_file(*n) && !args.template);
         let directory = notation.and(path.parent()).map(|it| Path::new(".").join(it));

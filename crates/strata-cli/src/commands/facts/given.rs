@@ -12,7 +12,7 @@ use strata_repository::Settings;
 use strata_value::{Key, Map, Value};
 
 use super::host::{FactsFile, HostArgs, Subject};
-use crate::commands::render::Purpose;
+use crate::commands::render::{Purpose, environ};
 use crate::hosts::nested;
 use crate::report::usage;
 
@@ -92,7 +92,7 @@ impl FactArgs {
     ) -> Result<HostFacts, Diagnostics> {
         let mut facts = self.sources().machine(purpose, sources, warnings)?;
         if self.env_facts {
-            facts.values = over(facts.values, environment(), Lists::Append)?;
+            facts.values = over(facts.values, environ::of_process(), Lists::Append)?;
         }
         let file = self.host.file_facts(sources, warnings)?;
         let lists = if self.facts.is_some() { Lists::Append } else { Lists::Replace };
@@ -133,7 +133,7 @@ impl FactSources<'_> {
         let words = words.iter().map(|word| fact(word)).collect::<Result<Map, _>>()?;
         let mut facts = self.machine(Purpose::Render, sources, warnings)?;
         if self.has_environment {
-            facts.values = replace(&facts.values, &environment());
+            facts.values = replace(&facts.values, &environ::of_process());
         }
         let file = self.host.file_facts(sources, warnings)?;
         facts.values = match self.host.file {
@@ -223,14 +223,6 @@ fn over(lower: Map, higher: Map, lists: Lists) -> Result<Map, Diagnostics> {
             Err(usage(message, "reduce the nesting of the facts"))
         }
     }
-}
-
-/// Skips variables that are not valid UTF-8.
-fn environment() -> Map {
-    let text = |(name, value): (std::ffi::OsString, std::ffi::OsString)| {
-        Some((Key::new(name.to_str()?), Value::string(value.to_str()?)))
-    };
-    std::env::vars_os().filter_map(text).collect()
 }
 
 /// A fact is a name followed by `=` or `:`. Anything else, `==` included, is a query.

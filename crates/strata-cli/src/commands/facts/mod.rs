@@ -58,20 +58,16 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
             (found, _) => found,
         },
     };
-    let shown = match (shown, query) {
-        (Some(shown), _) => shown,
-        (None, path) => {
-            let is_optional = args.query.is_some() || args.yaml;
-            let error = query::nothing(path.unwrap_or_default(), &facts, is_optional);
-            report.show(&error.into(), &sources);
-            if !is_optional {
-                return Ok(Status::NotFound);
-            }
-            Value::NULL
+    if shown.is_none() {
+        let is_optional = args.query.is_some() || args.yaml;
+        let error = query::nothing(query.unwrap_or_default(), &facts, is_optional);
+        report.show(&error.into(), &sources);
+        if !is_optional {
+            return Ok(Status::NotFound);
         }
-    };
+    }
     let form = if args.yaml { Format::Yaml } else { args.format.unwrap_or(Format::Json) };
-    output::print(&shown, form, report.global)?;
+    output::print(&shown.unwrap_or(Value::NULL), form, report.global)?;
     Ok(Status::Success)
 }
 

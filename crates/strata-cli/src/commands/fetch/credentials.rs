@@ -43,7 +43,7 @@ impl<'c> Credentials<'c> {
                 let message =
                     format!("cannot parse `{}`, so its tokens are not used", file.slashed());
                 let hint = "correct its syntax, or set `TF_TOKEN_HOST`";
-                context.report.show_plain(Diagnostic::warning(FETCH, message).hint(hint));
+                context.show(Diagnostic::warning(FETCH, message).hint(hint));
             }
         }
         for (name, token) in env::vars_os() {
@@ -84,9 +84,7 @@ impl<'c> Credentials<'c> {
                 first_of(&hosts)
             );
             let warning = Diagnostic::warning(FETCH, one_line(&message));
-            self.context
-                .report
-                .show_plain(warning.hint("give each registry its own `TF_TOKEN_HOST`"));
+            self.context.show(warning.hint("give each registry its own `TF_TOKEN_HOST`"));
         } else {
             self.of_terragrunt = hosts.pop_first().map(|host| (host, token));
         }
@@ -117,7 +115,7 @@ impl<'c> Credentials<'c> {
         let Some(answer) = answer else {
             let message = format!("the credentials helper `{name}` gives no answer for `{host}`");
             let warning = Diagnostic::warning(FETCH, one_line(&message));
-            self.context.report.show_plain(
+            self.context.show(
                 warning.hint("check that it is in `~/.terraform.d/plugins`, and that it runs"),
             );
             return None;

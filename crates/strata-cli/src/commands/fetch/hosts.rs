@@ -40,7 +40,7 @@ pub(super) struct Args {
 
 pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     let failed = |error: Box<Diagnostic>| {
-        context.report.show_plain(*error);
+        context.show(*error);
         Ending::Done(Status::Operational)
     };
     let server = match context.args.hosts.given().completed(directories::home().as_deref()) {
@@ -75,7 +75,7 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
         Err(error) => return Ok(failed(error)),
     };
     if let Some(warning) = found.warning() {
-        context.report.show_plain(warning.clone());
+        context.show(warning.clone());
     }
     let facts = if request.wants_all_facts { "all facts" } else { "the facts that the site reads" };
     let summary =
@@ -108,15 +108,11 @@ fn warn_of_surprises(
         && context.cache.hosts(&home).is_ok_and(|it| it.is_some_and(|it| it.is_classified()))
     {
         let warning = Diagnostic::warning(FETCH, "the hosts lose what the classifier had said");
-        context
-            .report
-            .show_plain(warning.hint("pass `--classifier` again, or set `STRATA_CLASSIFIER`"));
+        context.show(warning.hint("pass `--classifier` again, or set `STRATA_CLASSIFIER`"));
     }
     if home.join("facts").is_dir() || !matches!(context.site.existing_facts(), Ok(None)) {
         let warning = Diagnostic::warning(FETCH, "the site's own facts hide the fetched hosts");
-        context.report.show_plain(
-            warning.hint("remove the directory `facts`, and that setting in strata.toml"),
-        );
+        context.show(warning.hint("remove the directory `facts`, and that setting in strata.toml"));
     }
     Ok(())
 }

@@ -138,9 +138,9 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
             Ending::Done(failed) => status = failed,
             Ending::NothingToAsk(error) if has_asked => {
                 let severity = strata_diagnostics::Severity::Note;
-                context.report.show_plain(Diagnostic { severity, code: FETCH, ..*error });
+                context.show(Diagnostic { severity, code: FETCH, ..*error });
             }
-            Ending::NothingToAsk(error) => context.report.show_plain(*error),
+            Ending::NothingToAsk(error) => context.show(*error),
         }
     }
     Ok(status)
@@ -208,6 +208,10 @@ impl Context<'_> {
 
     fn out(&self) -> Option<&Path> {
         self.args.out.as_deref()
+    }
+
+    fn show(&self, diagnostic: Diagnostic) {
+        self.report.show_plain(diagnostic);
     }
 
     fn say(&self, line: &str) -> io::Result<()> {

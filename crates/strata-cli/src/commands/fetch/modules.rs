@@ -85,16 +85,16 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     for (home, listed) in homes {
         let file = clean(&home.join(listed.file).slashed());
         if let Some(error) = syntax_error(&home, &file) {
-            context.report.show_plain(error);
+            context.show(error);
             tally.has_failed = true;
         }
         for unread in &listed.unread {
             let message = format!("{file}:{}: {}", unread.line, unread.reason);
             let hint = "install such modules by other means; Strata fetches the rest";
-            context.report.show_plain(Diagnostic::warning(FETCH, message).hint(hint));
+            context.show(Diagnostic::warning(FETCH, message).hint(hint));
         }
         if let Some(warning) = context.out().and_then(|out| left_over(out, &listed)) {
-            context.report.show_plain(warning);
+            context.show(warning);
         }
         let mut wanted = Wanted::default();
         for module in listed.modules {
@@ -121,7 +121,7 @@ fn syntax_error(home: &Path, file: &str) -> Option<Diagnostic> {
 pub(super) fn warn_of_other_versions(context: &Context<'_>) -> Result<(), Failure> {
     for report in context.workspace()?.take_warnings() {
         for warning in report.diagnostics().iter().filter(|it| it.code == "site-module-version") {
-            context.report.show_plain(warning.clone());
+            context.show(warning.clone());
         }
     }
     Ok(())
@@ -230,7 +230,7 @@ impl Wanted {
                 Err(error) => {
                     let error = asker.explain(*error);
                     tally.has_failed |= error.severity == Severity::Error;
-                    context.report.show_plain(error);
+                    context.show(error);
                 }
             }
         }

@@ -74,7 +74,7 @@ fn fetch_revisions(context: &Context<'_>, locker: &ModuleLocker<'_>, home: &Path
         if let Err(error) = locker.fetch_revision(&revision) {
             let severity = if named.is_empty() { Severity::Warning } else { Severity::Error };
             let note = format!("for the revision `{}`", one_line(&revision));
-            context.report.show_plain(Diagnostic { severity, ..error.note(note) });
+            context.show(Diagnostic { severity, ..error.note(note) });
             is_complete &= named.is_empty();
         }
     }

@@ -99,9 +99,7 @@ impl Tally {
                     let severity = if is_required { Severity::Error } else { Severity::Warning };
                     let note =
                         format!("`{stack}` calls it{suffix}; a diff compares only the arguments");
-                    context
-                        .report
-                        .show_plain(Diagnostic { severity, ..error.note(one_line(&note)) });
+                    context.show(Diagnostic { severity, ..error.note(one_line(&note)) });
                     self.has_failed |= is_required;
                 }
             }

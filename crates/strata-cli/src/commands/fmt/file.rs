@@ -6,7 +6,7 @@ use std::path::Path;
 use strata_diagnostics::Diagnostic;
 use strata_edit::format::format_named;
 use strata_files::path::PathExt as _;
-use strata_sources::publish::PublishError;
+use strata_sources::publish::{self, PublishError};
 use strata_syntax::{Tree, parse_body};
 
 use crate::diff;
@@ -66,7 +66,7 @@ pub(super) fn format_path(path: &Path, wanted: Wanted) -> Outcome {
     }
     let (layout, outcome) = format_bytes(name, path, &bytes, wanted);
     match layout.filter(|_| wanted.write) {
-        Some(layout) => match crate::files::write(path, Some(&bytes), layout.as_bytes()) {
+        Some(layout) => match publish::replace(path, &bytes, layout.as_bytes()) {
             Ok(()) => outcome,
             Err(error) => {
                 let failure = write_error(&outcome.name, &error);

@@ -119,7 +119,7 @@ impl Run<'_> {
         }
         let name = STANDARD_INPUT.1;
         let sources = SourceMap::default();
-        let bytes = match input::standard() {
+        let bytes = match input::read(Path::new(STANDARD_INPUT.0)) {
             Ok(bytes) => bytes,
             Err(error) => {
                 let status = Status::of_read(&error);

@@ -9,7 +9,8 @@ use strata_hiera::Detail;
 use strata_kind_project::compile;
 use strata_repository::lookup::LookupRequest;
 use strata_repository::{Settings, only_for_hiera};
-use strata_value::{Key, Map, Value};
+use strata_site::records::record;
+use strata_value::Value;
 use strata_workspace::{Options, Sites, Workspace};
 
 use super::format::LookupFormat;
@@ -231,28 +232,32 @@ impl Args {
 
     /// Returns an option that has a meaning only for one host.
     pub(crate) fn single_host_option(&self) -> Option<&'static str> {
-        let options = [
+        first_given([
             ("--all", self.all),
             ("--blame", self.blame),
             ("--explain-options", self.explain_options),
             ("--type", self.value_type.is_some()),
             ("--vault", self.vault),
             ("KEY KEY…", self.keys.len() > 1),
-        ];
-        options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
+        ])
     }
 
     /// Returns an option that has a meaning only for a Hiera tree.
     fn hiera_option(&self) -> Option<&'static str> {
-        let options = [
-            ("--merge", self.merge.is_some()),
+        if self.merge.is_some() {
+            return Some("--merge");
+        }
+        let others = [("--type", self.value_type.is_some()), ("--vault", self.vault)];
+        self.deep_option().or(first_given(others))
+    }
+
+    /// Returns an option that has a meaning only for `--merge deep`.
+    fn deep_option(&self) -> Option<&'static str> {
+        first_given([
             ("--knockout-prefix", self.knockout_prefix.is_some()),
             ("--sort-merged-arrays", self.sort_merged_arrays),
             ("--merge-hash-arrays", self.merge_hash_arrays),
-            ("--type", self.value_type.is_some()),
-            ("--vault", self.vault),
-        ];
-        options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
+        ])
     }
 
     pub(crate) fn format(&self) -> Format {
@@ -277,13 +282,9 @@ impl Args {
 
     /// Returns `None` for `--merge code`, which depends on the key.
     pub(super) fn merge_option(&self) -> Result<Option<Value>, Diagnostics> {
-        let deep_only = [
-            ("--knockout-prefix", self.knockout_prefix.is_some()),
-            ("--sort-merged-arrays", self.sort_merged_arrays),
-            ("--merge-hash-arrays", self.merge_hash_arrays),
-        ];
-        let given: Vec<&str> = deep_only.iter().filter(|(_, on)| *on).map(|(n, _)| *n).collect();
-        if let (Some(flag), false) = (given.first(), self.merge.as_deref() == Some("deep")) {
+        if let Some(flag) = self.deep_option()
+            && self.merge.as_deref() != Some("deep")
+        {
             return Err(usage(format!("`{flag}` requires `--merge deep`"), "add `--merge deep`"));
         }
         let Some(merge) = self.merge.as_ref().filter(|_| !self.follows_code()) else {
@@ -299,7 +300,11 @@ impl Args {
         if self.merge_hash_arrays {
             options.push(("merge_hash_arrays", Value::bool(true)));
         }
-        let map: Map = options.into_iter().map(|(name, v)| (Key::new(name), v)).collect();
-        Ok(Some(Value::map(map)))
+        Ok(Some(record(options)))
     }
+}
+
+/// Returns the name of the first option that is given.
+fn first_given<const N: usize>(options: [(&'static str, bool); N]) -> Option<&'static str> {
+    options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
 }

@@ -39,9 +39,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
     }
     let url = server.url(&address);
     writeln!(io::stdout(), "{url}")?;
-    let opened =
-        if server.token.is_some() { browser::open_privately(&url) } else { browser::open(&url) };
-    browser::warn_of_failure(opened, report);
+    browser::show(&url, server.token.is_some(), report);
     Ok(Status::Success)
 }
 

@@ -145,9 +145,8 @@ impl ContextArgs {
         sources: &SourceMap,
         warnings: &mut Diagnostics,
     ) -> Result<Option<Document>, Diagnostics> {
-        let of_environment =
-            || std::env::var("CCM_HIERA_DATA").ok().filter(|name| !name.is_empty());
-        let Some(source) = self.hiera.clone().or_else(of_environment) else { return Ok(None) };
+        let source = self.hiera.clone().or_else(|| remote::variable("CCM_HIERA_DATA"));
+        let Some(source) = source else { return Ok(None) };
         let file = remote::read(&source, || &outside.fetcher, sources, warnings)?;
         let document = Document::read(&file, Document::DATA_KEY)?;
         require_data(&document, file.name())?;

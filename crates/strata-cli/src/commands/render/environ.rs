@@ -16,9 +16,9 @@ const LINE_ENDS: [char; 2] = ['\n', '\r'];
 /// Skips variables that are not valid UTF-8.
 pub(in crate::commands) fn of_process() -> Map {
     let text = |(name, value): (OsString, OsString)| {
-        Some((name.into_string().ok()?, value.into_string().ok()?))
+        Some((Key::new(name.to_str()?), Value::string(value.to_str()?)))
     };
-    map(std::env::vars_os().filter_map(text))
+    std::env::vars_os().filter_map(text).collect()
 }
 
 /// Overrides the process's variables with `.env` in the working directory, if it exists.
@@ -35,16 +35,13 @@ pub(super) fn with_file(warnings: &mut Diagnostics) -> Result<Map, Diagnostics> 
     };
     let text = strata_codec::decode(FILE, bytes)?;
     warnings.extend(text.split(LINE_ENDS).filter_map(kept_comment));
-    let of_file = map(variables(&text).map(|(name, value)| (name.to_owned(), value.to_owned())));
+    let of_file: Map =
+        variables(&text).map(|(name, value)| (Key::new(name), Value::string(value))).collect();
     // As in CCM, an empty value in the file replaces nothing.
     let (empty, filled): (Vec<_>, Vec<_>) =
         of_file.iter().cloned().partition(|entry| entry.value.as_str() == Some(""));
     let all = [empty, of_process().entries().to_vec(), filled].concat();
     Ok(Map::new(all))
-}
-
-fn map(variables: impl Iterator<Item = (String, String)>) -> Map {
-    variables.map(|(name, value)| (Key::new(&name), Value::string(value))).collect()
 }
 
 /// Parses `NAME=value` lines, with optional `export` and quotes, and skips all others.

@@ -8,7 +8,6 @@ mod rehearsal;
 mod template;
 mod world;
 
-use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -21,6 +20,7 @@ use strata_repository::Settings;
 use strata_value::{Marks, Value};
 
 use super::now;
+use crate::input;
 use crate::output::{self, Format, as_data};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
@@ -65,17 +65,15 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     warnings.extend(outside.warnings());
     report.show(&warnings, &sources);
     report.list_read(&sources);
+    let rendering = rendering.map_err(|errors| {
+        report.show(&errors, &sources);
+        // A failed read inside a template has a template error code, but is operational.
+        let operational = ["io", "sops-decrypt", remote::FETCH];
+        if has_failed { Status::Operational } else { Status::of_errors(&errors, &operational) }
+    })?;
     match rendering {
-        Ok(Rendering::Manifest(value)) => output::print(&value, Format::Yaml, report.global)?,
-        Ok(Rendering::Text(text)) => output::write(&text)?,
-        Err(errors) => {
-            report.show(&errors, &sources);
-            // A failed read inside a template has a template error code, but is operational.
-            return Ok(match Status::of_errors(&errors, &["io", "sops-decrypt", remote::FETCH]) {
-                Status::Invalid if has_failed => Status::Operational,
-                status => status,
-            });
-        }
+        Rendering::Manifest(value) => output::print(&value, Format::Yaml, report.global)?,
+        Rendering::Text(text) => output::write(&text)?,
     }
     Ok(Status::Success)
 }
@@ -180,11 +178,10 @@ impl Context<'_> {
 }
 
 fn has_data_extension(path: &Path) -> bool {
-    let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
-    matches!(extension.as_deref(), Some("yaml" | "yml" | "json"))
+    matches!(input::extension(path).as_deref(), Some("yaml" | "yml" | "json"))
 }
 
-fn at_this_time(environment: Environment<'_>) -> Environment<'_> {
+pub(super) fn at_this_time(environment: Environment<'_>) -> Environment<'_> {
     match now() {
         Some(now) => environment.at_time(now),
         None => environment,

@@ -1,6 +1,5 @@
 //! Chooses and runs the template engine.
 
-use std::ffi::OsStr;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -14,6 +13,7 @@ use strata_value::{Key, Kind, Map, Marks, Value};
 
 use super::{Context, at_this_time};
 use crate::evaluation::{render, scope};
+use crate::input;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Engine {
@@ -28,8 +28,7 @@ pub(super) enum Engine {
 impl Engine {
     /// Extensions match in any letter case.
     pub(super) fn of_path(path: &Path) -> Self {
-        let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
-        match extension.as_deref() {
+        match input::extension(path).as_deref() {
             Some("jet") => Self::Jet,
             Some("hcl" | "tmpl" | "tftpl") => Self::Hcl,
             _ => Self::Expr,
@@ -86,8 +85,7 @@ impl Engine {
 
 /// Any engine would print such a template as it is.
 pub(super) fn refuse_puppet(path: &Path) -> Result<(), Diagnostics> {
-    let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
-    if !matches!(extension.as_deref(), Some("erb" | "epp")) {
+    if !matches!(input::extension(path).as_deref(), Some("erb" | "epp")) {
         return Ok(());
     }
     Err(Diagnostic::error("template-engine", "`render` cannot run a template of Puppet")

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use strata_ccm::document::Quoting;
 use strata_diagnostics::Diagnostics;
 use strata_repository::Settings;
 
@@ -74,13 +75,6 @@ pub(crate) struct Args {
     pub(crate) servers: remote::Args,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Form {
-    Common(Format),
-    /// Unquoted variables, as CCM writes them.
-    Env,
-}
-
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         let has_own_facts = self.fact.is_given() || !self.set.is_empty();
@@ -89,21 +83,23 @@ impl Args {
     }
 
     pub(crate) fn source(&self) -> Result<String, Diagnostics> {
-        let of_environment = || std::env::var("HIERA_INPUT").ok().filter(|name| !name.is_empty());
-        self.source
-            .clone()
-            .or_else(of_environment)
-            .ok_or_else(|| usage("no document given", "pass a file, or `-` for standard input"))
+        let source = self.source.clone().or_else(|| remote::variable("HIERA_INPUT"));
+        source.ok_or_else(|| usage("no document given", "pass a file, or `-` for standard input"))
     }
 
     /// `--yaml` wins over `--env`.
-    pub(crate) fn form(&self) -> Form {
+    pub(crate) fn format(&self) -> Format {
         match self.format {
-            Some(format) => Form::Common(format),
-            None if self.yaml => Form::Common(Format::Yaml),
-            None if self.env => Form::Env,
-            None => Form::Common(Format::Json),
+            Some(format) => format,
+            None if self.yaml => Format::Yaml,
+            None if self.env => Format::Env,
+            None => Format::Json,
         }
+    }
+
+    /// `--env` writes variables without quotes, as CCM does.
+    pub(crate) const fn quoting(&self) -> Quoting {
+        if self.env { Quoting::None } else { Quoting::Shell }
     }
 
     pub(crate) fn wants_data(&self) -> bool {

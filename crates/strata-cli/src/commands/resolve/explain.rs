@@ -6,9 +6,10 @@ use strata_ccm::document::{LevelReport, Outcome, Trace, plain_data, whole_number
 use strata_diagnostics::SourceMap;
 use strata_hiera::{PlaceRow, Standing};
 use strata_merge::Decision;
+use strata_site::records::{list, record};
 use strata_site::secrets::content;
 use strata_site::{Location, State};
-use strata_value::{Key, Map, Origin, Path, Step, Value};
+use strata_value::{Origin, Path, Step, Value};
 
 use crate::global::Global;
 use crate::output::derivation::{self, Source};
@@ -88,7 +89,7 @@ fn step(leaf: &Leaf<'_>, trace: &Trace, sources: &SourceMap) -> derivation::Step
 pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> Value {
     let levels = trace.levels.iter().map(|level| {
         let text = |text: Option<String>| text.map_or(Value::NULL, Value::string);
-        object([
+        record([
             ("entry", Value::text(&level.entry)),
             ("from", text(location(level.origin, sources))),
             ("name", text(level.name.clone())),
@@ -98,17 +99,14 @@ pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> 
     });
     let values = data.map_or_default(leaves).into_iter().map(|leaf| {
         let section = trace.section_of(&leaf.source, leaf.origin);
-        object([
+        record([
             ("path", Value::string(leaf.path.to_string())),
             ("value", leaf.value.clone()),
             ("section", section.map_or(Value::NULL, Value::text)),
             ("from", location(leaf.origin, sources).map_or(Value::NULL, Value::string)),
         ])
     });
-    object([
-        ("levels", Value::list(levels.collect::<Vec<_>>())),
-        ("values", Value::list(values.collect::<Vec<_>>())),
-    ])
+    record([("levels", list(levels)), ("values", list(values))])
 }
 
 const fn outcome_name(outcome: Outcome) -> &'static str {
@@ -160,10 +158,5 @@ fn leaves(data: &Value) -> Vec<Leaf<'_>> {
 }
 
 fn location(origin: Origin, sources: &SourceMap) -> Option<String> {
-    let found = sources.locate(origin.address()?)?;
-    Some(format!("{}:{}", found.file.name(), found.line))
-}
-
-fn object<const N: usize>(fields: [(&str, Value); N]) -> Value {
-    Value::map(fields.into_iter().map(|(name, v)| (Key::new(name), v)).collect::<Map>())
+    Some(Location::at(origin.address()?, sources)?.to_string())
 }

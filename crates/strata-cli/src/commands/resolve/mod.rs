@@ -5,7 +5,7 @@ mod explain;
 mod inputs;
 
 use strata_ccm::document::{
-    Document, Quoting, Trace, env, nothing_found, plain_data, put_over, query, whole_numbers,
+    Document, Trace, env, nothing_found, plain_data, put_over, query, whole_numbers,
 };
 use strata_ccm::environment::Environment;
 use strata_diagnostics::{Diagnostics, SourceMap};
@@ -13,9 +13,8 @@ use strata_merge::NoLog;
 use strata_value::{Marks, Value};
 
 pub(crate) use args::Args;
-use args::Form;
 
-use super::now;
+use super::render::at_this_time;
 use crate::global::Global;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
@@ -80,17 +79,13 @@ fn read(
     sources: &SourceMap,
     warnings: &mut Diagnostics,
 ) -> Result<Given, Diagnostics> {
-    let file = args.servers.read(&args.source()?, sources, warnings)?;
+    let file = remote::read(&args.source()?, || args.servers.fetcher(), sources, warnings)?;
     let document = Document::read(&file, &args.data_key)?;
     let overrides = inputs::overrides(args, sources, warnings)?;
     let facts = inputs::facts_for(&document, args, sources, warnings)?;
     // These come last, because an error above may repeat one.
     warnings.extend(document.warnings().clone());
-    let facts = Environment::of_facts(facts);
-    let environment = match now() {
-        Some(now) => facts.at_time(now),
-        None => facts,
-    };
+    let environment = at_this_time(Environment::of_facts(facts));
     Ok(Given { document, overrides, environment })
 }
 
@@ -108,21 +103,12 @@ fn print(args: &Args, report: &Report, data: &Value) -> Result<(), Failure> {
         }
         None => data.clone(),
     };
-    let format = match args.form() {
-        Form::Env => Format::Env,
-        Form::Common(format) => format,
-    };
+    let format = args.format();
     let data = output::as_data(&data, Marks::NONE, format)?;
-    let assignments = |quoting| Ok(output::write(&env(&data, &args.env_prefix, quoting)?)?);
-    match args.form() {
-        Form::Env => assignments(Quoting::None),
-        Form::Common(Format::Env) => assignments(Quoting::Shell),
-        Form::Common(Format::Yaml) => {
-            output::print(&plain_data(&data), Format::Yaml, report.global)
-        }
-        Form::Common(format) => {
-            output::print(&whole_numbers(&plain_data(&data)), format, report.global)
-        }
+    match format {
+        Format::Env => Ok(output::write(&env(&data, &args.env_prefix, args.quoting())?)?),
+        Format::Yaml => output::print(&plain_data(&data), format, report.global),
+        _ => output::print(&whole_numbers(&plain_data(&data)), format, report.global),
     }
 }
 
@@ -137,6 +123,5 @@ fn explain(
     if !args.wants_data() {
         return terminal::show_text(&explain::text(trace, data.as_ref(), sources, global), global);
     }
-    let Form::Common(format) = args.form() else { return Ok(()) };
-    output::print(&explain::data(trace, data.as_ref(), sources), format, global)
+    output::print(&explain::data(trace, data.as_ref(), sources), args.format(), global)
 }

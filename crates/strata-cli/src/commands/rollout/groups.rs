@@ -7,8 +7,8 @@ use strata_rollout::groups::{self, Item};
 
 use crate::commands::apply::lines::shown;
 use crate::global::Global;
+use crate::output::brief::BOLD;
 
-const BOLD: &str = "1";
 const MAX_NAMES: usize = 8;
 
 /// The items of each host.

@@ -61,12 +61,11 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
     let options = args.fleet.plain()?;
     let server = Server::start(site, &options, &[args.access.listen], access, path_token, report)?;
     let base_path = args.access.base_path.as_deref().unwrap_or_default();
-    let token = server.record.token.as_ref().map_or_default(|token| format!("/{token}"));
+    let token = server.record.prefix();
     let url = format!("http://{}{base_path}{token}/", server.record.address);
     writeln!(io::stdout(), "{url}")?;
     if args.open {
-        let open = if token.is_empty() { browser::open } else { browser::open_privately };
-        browser::warn_of_failure(open(&url), report);
+        browser::show(&url, server.record.token.is_some(), report);
     }
     let hosts = server.explorer.summary();
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));

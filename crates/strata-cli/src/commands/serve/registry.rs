@@ -84,7 +84,7 @@ impl Record {
         get(self.address, &format!("{}{target}", self.prefix()))
     }
 
-    fn prefix(&self) -> String {
+    pub(super) fn prefix(&self) -> String {
         self.token.as_ref().map_or_default(|token| format!("/{token}"))
     }
 }

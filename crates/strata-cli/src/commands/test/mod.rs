@@ -88,9 +88,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
             unchecked,
             all: tests.iter().zip(verdicts).collect(),
             hosts: *selected,
-            has_samples: fleet.has_samples(),
-            noun: fleet.noun(),
-            plain_noun: fleet.plain_noun(),
+            fleet: &**fleet,
             brief: Brief { names: fleet.names().leak(), is_verbose: report.global.verbose },
             repository,
         });

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use clap::ValueEnum;
 use strata_repository::Repository;
-use strata_site::Location;
 use strata_site::records::{self, list, number, record};
 use strata_site::secrets::Audience;
 use strata_site::test::{Failure, Test, Verdict};
+use strata_site::{AnyFleet, Location};
 use strata_value::Value;
 use strata_workspace::Workspace;
 
@@ -47,11 +47,7 @@ pub(super) struct Results<'a> {
     /// What the tests could not see, or which files did not run.
     pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
     pub(super) hosts: usize,
-    pub(super) has_samples: bool,
-    /// What to call a host.
-    pub(super) noun: &'static str,
-    /// The same, but a sample is simply a host.
-    pub(super) plain_noun: &'static str,
+    pub(super) fleet: &'a dyn AnyFleet,
     pub(super) brief: Brief<'a>,
     pub(super) repository: &'a Repository,
 }
@@ -109,7 +105,7 @@ pub(super) fn render(sites: &[Results<'_>], format: Format, color: bool) -> Stri
         }
         Format::Json => {
             let mut fields = vec![("hosts", number(sites.iter().map(|site| site.hosts).sum()))];
-            if sites.iter().any(|site| site.has_samples) {
+            if sites.iter().any(|site| site.fleet.has_samples()) {
                 fields.push(("samples", Value::bool(true)));
             }
             fields.push(("sites", list(sites.iter().map(|results| results.site.record()))));
@@ -160,7 +156,7 @@ impl Results<'_> {
         format!(
             "ran {} for {}: {counts}\n",
             count(self.all.len(), "test"),
-            self.with_site(&count(self.hosts, self.noun))
+            self.with_site(&count(self.hosts, self.fleet.noun()))
         )
     }
 
@@ -176,8 +172,7 @@ impl Results<'_> {
     fn annotations(&self, test: &Test, verdict: &Verdict) -> String {
         let name = self.with_site(test.name());
         let annotation = |failure: &Failure| {
-            let message =
-                format!("{name}: {}", problems(failure, self.brief, self.plain_noun).join("\n"));
+            let message = format!("{name}: {}", self.problems(failure).join("\n"));
             github::annotation("error", &name, Some(self.place(&failure.location)), &message)
         };
         verdict.failures.iter().map(annotation).collect()
@@ -186,11 +181,11 @@ impl Results<'_> {
     fn case(&self, test: &Test, verdict: &Verdict) -> junit::Case {
         let (outcome, place) = (Outcome::of(verdict), self.place(test.location()));
         let message = match (outcome, verdict.failures.first()) {
-            (_, Some(failure)) => {
-                Some(problems(failure, self.brief, self.plain_noun)[0].replace("\n  ", "; "))
-            }
+            (_, Some(failure)) => Some(self.problems(failure)[0].replace("\n  ", "; ")),
             (Outcome::Unknown, _) => Some("a value is unknown".to_owned()),
-            (Outcome::Skipped, _) => Some(format!("none of its {}s is selected", self.plain_noun)),
+            (Outcome::Skipped, _) => {
+                Some(format!("none of its {}s is selected", self.fleet.plain_noun()))
+            }
             _ => None,
         };
         let problem = message.map(|message| junit::Problem {
@@ -208,24 +203,26 @@ impl Results<'_> {
     fn record(&self, test: &Test, verdict: &Verdict) -> Value {
         let failures =
             verdict.failures.iter().flat_map(|it| problem::records(it, self.brief.names));
-        let fields = [
+        record([
             ("name", Value::string(test.name())),
             ("location", records::location(test.location())),
             ("status", Value::string(Outcome::of(verdict).name())),
             ("hosts", number(verdict.hosts)),
             ("failures", list(failures)),
-        ];
-        record(fields.into_iter().chain([("site", Value::string(self.site.name()))]))
+            ("site", Value::string(self.site.name())),
+        ])
     }
 
     fn details(&self, verdict: &Verdict) -> String {
         let lines = verdict.failures.iter().flat_map(|failure| {
             let location = self.brief.locations([&failure.location]);
-            problems(failure, self.brief, self.plain_noun)
-                .into_iter()
-                .map(move |text| format!("{location}: {text}"))
+            self.problems(failure).into_iter().map(move |text| format!("{location}: {text}"))
         });
         lines.collect::<Vec<_>>().join("\n")
+    }
+
+    fn problems(&self, failure: &Failure) -> Vec<String> {
+        problems(failure, self.brief, self.fleet.plain_noun())
     }
 
     fn place(&self, location: &Location) -> Place {

@@ -175,9 +175,7 @@ impl Findings<'_> {
     fn text(&self, names: &Secrets, global: Global) -> String {
         let mut parts = self.for_terminal(names, global);
         if !global.quiet {
-            parts.push(
-                self.summary(self.linted) + &coverage(self.linted) + &verdicts(self.linted, global),
-            );
+            parts.push(self.summary() + &coverage(self.linted) + &verdicts(self.linted, global));
         }
         parts.join("\n")
     }
@@ -210,17 +208,17 @@ impl Findings<'_> {
         self.all.iter().map(render).collect()
     }
 
-    fn summary(&self, result: &Linted) -> String {
-        let files = count(result.report.files, "data file");
+    fn summary(&self) -> String {
+        let files = count(self.linted.report.files, "data file");
         let partly = if self.notices.is_empty() { "" } else { "partly " };
-        let noun = result.about.noun;
-        let checked = match result.hosts {
+        let noun = self.linted.about.noun;
+        let checked = match self.linted.hosts {
             0 => format!("{partly}checked {files} without facts"),
             hosts => format!("{partly}checked {files} for {}", count(hosts, noun)),
         };
         let since = self.args.since.as_ref().map_or_default(|name| format!(" since `{name}`"));
         let Some(worst) = self.all.iter().min_by_key(|finding| finding.severity) else {
-            let older = match result.older {
+            let older = match self.linted.older {
                 0 => String::new(),
                 number => format!(" ({} not shown)", count(number, "older one")),
             };

@@ -19,7 +19,7 @@ use unicode_width::UnicodeWidthStr as _;
 use super::SiteTables;
 use super::cells::{Headings, MAX_COLUMNS, legend, listed, marks, result_text};
 use crate::global::Global;
-use crate::output::brief::{Brief, painted};
+use crate::output::brief::{BOLD, BOLD_RED, Brief, FAINT, painted};
 use crate::output::host_names::HostNames;
 use crate::report::one_line;
 use crate::terminal;
@@ -41,9 +41,6 @@ const CONTEXT: usize = 5;
 /// In a list, a longer value has its hosts on the next line.
 const MAX_LISTED_VALUE: usize = 40;
 
-const BOLD: &str = "1";
-const FAINT: &str = "2";
-const BOLD_RED: &str = "1;31";
 const BOLD_YELLOW: &str = "1;33";
 
 /// The widths of a table's columns, without the gaps.
@@ -258,7 +255,7 @@ impl TableWriter<'_> {
                 writeln!(self.out, "{words}")?;
                 continue;
             }
-            let room = if self.room.is_some() { self.room_after(column + 4) } else { usize::MAX };
+            let room = self.room_after(column + 4);
             let known = self.written_names.entry((cell.hosts.as_ptr(), room));
             writeln!(self.out, "{}", known.or_insert_with(|| self.names.list(&cell.hosts, room)))?;
         }

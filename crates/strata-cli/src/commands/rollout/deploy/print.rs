@@ -5,9 +5,10 @@ use std::io::{self, IsTerminal as _};
 use strata_apply::{Mode, Outcome};
 use strata_rollout::deploy::{Failure, Stage, Target};
 
-use crate::commands::apply::lines::{self, Line, RED, YELLOW};
+use crate::commands::apply::lines::{self, Line};
 use crate::commands::rollout::groups::{self, Items};
 use crate::global::{Global, MessageFormat};
+use crate::output::brief::{RED, YELLOW};
 use crate::output::print_result;
 use crate::report::{self, Status};
 

@@ -13,10 +13,11 @@ use strata_rollout::release::Signers;
 use strata_rollout::{Record, ReleaseStore};
 
 use super::State;
-use crate::commands::apply::lines::{GREEN, RED, YELLOW, shown};
+use crate::commands::apply::lines::shown;
 use crate::commands::rollout::StatusArgs;
 use crate::commands::rollout::groups::{self, Items};
 use crate::global::Global;
+use crate::output::brief::{GREEN, RED, YELLOW};
 use crate::report::Report;
 
 /// Each standing with its words and its style.

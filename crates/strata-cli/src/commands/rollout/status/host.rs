@@ -9,8 +9,9 @@ use strata_diagnostics::Diagnostics;
 use strata_rollout::{HostState, Pause, Record, Trigger};
 
 use super::State;
-use crate::commands::apply::lines::{Line, RED, YELLOW, of_leftovers, shown};
+use crate::commands::apply::lines::{Line, of_leftovers, shown};
 use crate::global::Global;
+use crate::output::brief::{RED, YELLOW};
 
 pub(super) struct Host {
     runs: Vec<Record>,
