@@ -45,13 +45,9 @@ impl Access {
 
     /// Answers requests for `localhost` and for any IP address.
     pub const fn network() -> Self {
-        Self {
-            is_loopback: false,
-            is_for_owner: false,
-            names: Vec::new(),
-            token: Token::NotNeeded,
-            base_path: String::new(),
-        }
+        let mut access = Self::loopback();
+        access.is_loopback = false;
+        access
     }
 
     /// Answers only the user who runs the server. Unless the system [can tell](crate::can_identify_clients), that is nobody.

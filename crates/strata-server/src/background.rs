@@ -30,22 +30,27 @@ impl<Q: PartialEq, T: Clone + Send + Sync + 'static> Background<Q, T> {
         Self { results: Mutex::new(Vec::new()), is_running }
     }
 
-    /// Returns the result if it is ready. Otherwise it starts `work`, unless some other work runs.
+    /// Returns the result if it is ready, and otherwise a [pending](Problem::pending) problem that says `meanwhile`.
+    ///
+    /// For a new question it starts `work`, unless some other work runs.
     pub(crate) fn poll(
         &self,
         question: Q,
+        meanwhile: &str,
         work: impl FnOnce() -> Result<T, Problem> + Send + 'static,
-    ) -> Option<Result<T, Problem>> {
+    ) -> Result<T, Problem> {
+        let pending = || Err(Problem::pending(meanwhile));
         let mut results = lock(&self.results);
         if let Some(at) = results.iter().position(|(known, _)| *known == question) {
             // It moves to the end, so that it is dropped last.
             results[at..].rotate_left(1);
-            return results.last()?.1.get().cloned();
+            let (_, cell) = &results[results.len() - 1];
+            return cell.get().cloned().unwrap_or_else(pending);
         }
 
         let is_running = self.is_running;
         if is_running.swap(true, Ordering::Relaxed) {
-            return None;
+            return pending();
         }
         let cell = ResultCell::default();
         let own = Arc::downgrade(&cell);
@@ -63,12 +68,12 @@ impl<Q: PartialEq, T: Clone + Send + Sync + 'static> Background<Q, T> {
         });
         if started.is_err() {
             is_running.store(false, Ordering::Relaxed);
-            return Some(Err(Problem::busy()));
+            return Err(Problem::busy());
         }
         if results.len() == KEPT {
             results.remove(0);
         }
         results.push((question, cell));
-        None
+        pending()
     }
 }

@@ -9,10 +9,9 @@ use strata_diagnostics::{Diagnostics, Report};
 use strata_hiera::{Facts, Layer};
 use strata_kind_puppet::Fleet;
 use strata_kind_puppet::repository::PuppetSite;
-use strata_repository::hosts::new_host::{NewHost, in_environment};
+use strata_repository::hosts::new_host::NewHost;
 use strata_repository::lint::{LintOptions, Linted};
 use strata_repository::{OpenSite, reading, real, unlocated};
-use strata_site::layers::LayeredFleet;
 use strata_site::{AnyFleet, HostId};
 use strata_value::Value;
 
@@ -108,7 +107,10 @@ impl Checkout {
         if let Some(fleet) = &self.fleet {
             return Ok(fleet.clone());
         }
-        let fleet = self.layers(&self.hosts)?;
+        // Its sources end with the fleet, however often the site is read again.
+        let reading = reading(&self.site.working_tree(), &Arc::default());
+        let fleet =
+            self.site.kind().layers(&self.site, &reading, &self.hosts).map_err(unlocated)?;
         match fleet.errors() {
             Some(errors) => Err(Report::new(errors.clone(), fleet.source_map())),
             None => Ok(Arc::new(fleet)),
@@ -162,23 +164,14 @@ impl Checkout {
         results.map_err(|errors| Report::new(errors, site.sources()))
     }
 
-    /// Returns the same site with a further host, which comes last and has the name `shown`.
+    /// Like [`Self::with_host`], for a described host, which gets the name `shown`.
     pub(crate) fn with_new_host(&self, new: &NewHost, shown: &str) -> Result<Self, Report> {
         let samples = &self.site.hosts().map_err(unlocated)?.samples;
         self.with_host(new.among(&self.all_hosts, samples).map_err(unlocated)?.with_name(shown))
     }
 
-    /// Returns the same site with a copy of a host in one of its environments.
-    pub(crate) fn with_host_in(
-        &self,
-        environment: &str,
-        host: &Facts,
-        shown: &str,
-    ) -> Result<Self, Report> {
-        self.with_host(in_environment(host, environment).with_name(shown))
-    }
-
-    fn with_host(&self, host: Facts) -> Result<Self, Report> {
+    /// Returns the same site with a further host, which comes last.
+    pub(crate) fn with_host(&self, host: Facts) -> Result<Self, Report> {
         let hosts: Arc<[Facts]> = self.hosts.iter().cloned().chain([host]).collect();
         let fleet = match PuppetSite::of(&self.site) {
             Ok(puppet) => Some(Arc::new(puppet.quiet_fleet(&hosts).map_err(unlocated)?)),
@@ -192,12 +185,6 @@ impl Checkout {
         PuppetSite::of(&self.site)
             .and_then(|puppet| puppet.fleet_in(environment, host))
             .map_err(unlocated)
-    }
-
-    /// Its sources end with the fleet, however often the site is read again.
-    fn layers(&self, hosts: &Arc<[Facts]>) -> Result<LayeredFleet, Report> {
-        let reading = reading(&self.site.working_tree(), &Arc::default());
-        self.site.kind().layers(&self.site, &reading, hosts).map_err(unlocated)
     }
 }
 

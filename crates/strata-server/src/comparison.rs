@@ -48,8 +48,7 @@ impl Edition {
             let sites = repository.upgrade().ok_or_else(Problem::busy)?.sites.apart();
             Ok(Arc::new(Review::new(&sites, &fleets, &own)))
         };
-        let result = self.repository.reviews.0.poll(revisions, work);
-        result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing the revisions")))
+        self.repository.reviews.0.poll(revisions, "Strata is comparing the revisions", work)
     }
 }
 

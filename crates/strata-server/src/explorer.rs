@@ -51,9 +51,8 @@ impl Explorer {
     /// Reads a site, and starts to lint it in the background.
     pub fn new(checkout: Checkout, access: Access) -> Result<Arc<Self>, Report> {
         let sites = Sites::from(Workspace(checkout.site.snapshot()));
-        let version = Arc::new(Version::new());
-        let served = serve(&sites.selected[0], Ok(Snapshot::new(checkout, None)?), &version);
-        Self::start(&sites, vec![served], version, access)
+        let mut checkout = Some(checkout);
+        Self::of_sites(&sites, access, |_| Ok(checkout.take().expect("there is one site")))
     }
 
     /// Like [`Self::new`], for one site or more. It fails if it cannot `read` the first. Any other shows its error.
@@ -71,15 +70,6 @@ impl Explorer {
             };
             served.push(serve(site, snapshot, &version));
         }
-        Self::start(sites, served, version, access)
-    }
-
-    fn start(
-        sites: &Sites,
-        served: Vec<ServedSite>,
-        version: Arc<Version>,
-        access: Access,
-    ) -> Result<Arc<Self>, Report> {
         let repository = Repository { served, sites: sites.snapshot(), reviews: Reviews::new() };
         let pool = Pool::new()
             .map_err(|error| Diagnostic::error("io", format!("cannot start a thread: {error}")))?;

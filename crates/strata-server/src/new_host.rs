@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use strata_hiera::Facts;
 use strata_merge::{Lists, NoLog, Strategy};
-use strata_repository::hosts::new_host::NewHost;
+use strata_repository::hosts::new_host::{NewHost, in_environment};
 use strata_site::model::hosts::short_name;
 use strata_site::{HostId, host_label};
 use strata_value::{Key, Value};
@@ -115,7 +115,7 @@ fn checkout_with(site: &Snapshot, name: &str) -> Result<Checkout, Problem> {
         let with_host = site.checkout.with_new_host(&parse(host)?, host)?;
         with_host.hosts.last().cloned().unwrap_or_default()
     };
-    Ok(site.checkout.with_host_in(environment, &facts, name)?)
+    Ok(site.checkout.with_host(in_environment(&facts, environment).with_name(name))?)
 }
 
 /// Splits `web1@staging`, if the site has that environment and that host, or if the host is a new one.

@@ -68,11 +68,9 @@ impl Snapshot {
         hosts: OldAndNew<HostId>,
     ) -> Result<Arc<SiteDiff>, Problem> {
         let site = Arc::clone(self);
-        let result =
-            self.slow.comparisons.poll(hosts, move || site.compare_hosts(hosts).map(Arc::new));
-        result.unwrap_or_else(|| {
-            Err(Problem::pending(format!("Strata is comparing the {}s", self.noun()).as_str()))
-        })
+        let meanwhile = format!("Strata is comparing the {}s", self.noun());
+        let work = move || site.compare_hosts(hosts).map(Arc::new);
+        self.slow.comparisons.poll(hosts, &meanwhile, work)
     }
 
     /// Evaluates the resources of a host, if the site has plans.
@@ -84,15 +82,14 @@ impl Snapshot {
             let found = planner(&site, &snapshot.checkout.hosts[host as usize]);
             Ok(Arc::new(found.map_err(|errors| State::failed(&errors, site.sources()))))
         };
-        let result = self.slow.plans.poll(host, work);
-        Some(result.unwrap_or_else(|| Err(Problem::pending("Strata is evaluating the resources"))))
+        Some(self.slow.plans.poll(host, "Strata is evaluating the resources", work))
     }
 
     /// Returns the index for a search of values. Only the first search makes it.
     pub(crate) fn values(&self) -> Result<Arc<ValueIndex>, Problem> {
         let fleet = Arc::clone(&self.fleet);
-        let result = self.slow.values.poll((), move || Ok(Arc::new(ValueIndex::new(&*fleet))));
-        result.unwrap_or_else(|| Err(Problem::pending("Strata is searching the values")))
+        let work = move || Ok(Arc::new(ValueIndex::new(&*fleet)));
+        self.slow.values.poll((), "Strata is searching the values", work)
     }
 
     /// Compares some hosts, which must be in ascending order, at a path or else in all keys.
@@ -118,8 +115,7 @@ impl Snapshot {
         if is_quick {
             return work();
         }
-        let result = self.slow.tables.poll(question, work);
-        result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing all values")))
+        self.slow.tables.poll(question, "Strata is comparing all values", work)
     }
 
     /// Asks git who last changed the entries that start at some places.
@@ -127,8 +123,7 @@ impl Snapshot {
         let site = Arc::clone(self);
         let own = places.clone();
         let work = move || own.iter().map(|place| site.blame(place)).collect();
-        let result = self.slow.blames.poll(places, work);
-        result.unwrap_or_else(|| Err(Problem::pending("Strata is asking git")))
+        self.slow.blames.poll(places, "Strata is asking git", work)
     }
 
     fn blame(&self, Location { file, line, .. }: &Location) -> Result<Blame, Problem> {
@@ -160,8 +155,6 @@ impl Snapshot {
         let fleet = Arc::clone(&self.fleet);
         let key = key.clone();
         let work = move || Ok(fleet.rows_among(&key, merge.as_ref(), None, is_wanted)?.into());
-        let result = self.slow.rows.poll(question, work);
-        result
-            .unwrap_or_else(|| Err(Problem::pending("Strata is looking up the key for each host")))
+        self.slow.rows.poll(question, "Strata is looking up the key for each host", work)
     }
 }

@@ -12,7 +12,7 @@ use strata_site::records::SENSITIVE;
 use strata_site::search::similar_key;
 use strata_site::secrets::CodeSecrets;
 use strata_site::{
-    AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, Parameter, host_label, host_name,
+    AnyFile, AnyFleet, DEFAULT_ENVIRONMENT, HostId, Parameter, host_label, host_name,
 };
 use strata_sources::History;
 use strata_value::Key;
@@ -257,11 +257,6 @@ impl Snapshot {
     /// Returns the root key of a path, as the files have it.
     pub(crate) fn root_of(&self, key: &LookupKey) -> String {
         self.fleet.own_key(key).root().to_string()
-    }
-
-    /// Returns the call in Puppet code that asks for a merge of a key.
-    pub(crate) fn merging_call(&self, key: &LookupKey) -> Option<Call> {
-        self.fleet.merging_call(key)
     }
 
     pub(crate) fn has_key(&self, root: &str) -> bool {

@@ -16,7 +16,7 @@ pub(crate) fn finding(site: &Snapshot, finding: &Finding) -> Html {
         div.finding {
             p { span class=(severity) { (severity) } " " (prose(&finding.message)) }
             @for (nth, (at, label)) in finding.locations.iter().enumerate() {
-                p.soft { @if nth == 0 { (link_to_line(at, true)) } @else { (location(Some(site), at, false)) } " " (prose(label)) }
+                p.soft { @if nth == 0 { (link_to_line(at, true)) } @else { (location(site, at, false)) } " " (prose(label)) }
             }
             @for note in &finding.notes { p.soft { (prose(note)) } }
             @if let Some(hint) = &finding.hint { p { span.soft { "help: " } (prose(hint)) } }
@@ -32,7 +32,7 @@ pub(crate) fn error(site: &Snapshot, error: &Error) -> Html {
     html! {
         div.problem {
             p { span.error { "error" } " " (prose(&error.message)) }
-            @if let Some(at) = &error.location { p { (location(Some(site), at, true)) } }
+            @if let Some(at) = &error.location { p { (location(site, at, true)) } }
             @if let Some(hint) = &error.hint { p { span.soft { "help: " } (prose(hint)) } }
         }
     }

@@ -10,11 +10,11 @@ use crate::views::LINES_PER_PAGE;
 /// The most locations to list for one value.
 const SHOWN: usize = 3;
 
-/// Links to a line, if its file has a page. The files of a revision have none, and so need no `site`.
+/// Links to a line, if its file has a page.
 ///
 /// With `is_row`, the arrow keys stop at the link.
-pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Html {
-    if site.is_some_and(|site| site.has_page_of_file(&at.file)) {
+pub(crate) fn location(site: &Snapshot, at: &Location, is_row: bool) -> Html {
+    if site.has_page_of_file(&at.file) {
         link_to_line(at, is_row)
     } else {
         html! { span.at { (file_and_line(at)) } }
@@ -41,10 +41,7 @@ pub(super) fn line_number(site: &Snapshot, at: &Location) -> Html {
     }
 }
 
-pub(crate) fn locations<'l>(
-    site: Option<&Snapshot>,
-    all: impl IntoIterator<Item = &'l Location>,
-) -> Html {
+pub(crate) fn locations<'l>(site: &Snapshot, all: impl IntoIterator<Item = &'l Location>) -> Html {
     let mut all = all.into_iter();
     html! {
         div.places {

@@ -69,7 +69,7 @@ pub(crate) fn blame(
                     span { (colored(text)) }
                     @match at {
                         Some(at) if file.replace(&at.file) == Some(&at.file) => (line_number(site, at)),
-                        Some(at) => (location(Some(site), at, true)),
+                        Some(at) => (location(site, at, true)),
                         None => {}
                     }
                 }

@@ -64,7 +64,7 @@ impl<'c> CatalogView<'c> {
     }
 
     fn place(&self, location: Option<Location>) -> Html {
-        html! { @if let Some(at) = location { (html::location(Some(self.context.site()), &at, false)) } }
+        html! { @if let Some(at) = location { (html::location(self.context.site(), &at, false)) } }
     }
 
     fn resource(&self, catalog: &HostCatalog, resource: &Resource) -> Html {
@@ -145,7 +145,7 @@ pub(super) fn folded_resource(
     let has_no_rows = rows.clone().into_string().is_empty();
     html! {
         // A summary is a button, so it cannot have a link inside.
-        @if let Some(at) = location { div.declared { (html::location(Some(site), at, false)) } }
+        @if let Some(at) = location { div.declared { (html::location(site, at, false)) } }
         details.resource open[is_open] {
             summary data-row { (title) }
             @if has_no_rows { p.soft { "no attributes" } } @else { table.attributes { tbody { (rows) } } }

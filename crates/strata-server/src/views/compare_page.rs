@@ -151,7 +151,7 @@ impl ComparisonPage<'_> {
                 (Style::Alarm, _) => strong.error { (text) },
                 (Style::Faint, _) => span.soft { (text) },
                 // The files of a commit have no pages.
-                (Style::Place(at), _) if self.context.get("to").is_none() => (html::location(Some(site), at, false)),
+                (Style::Place(at), _) if self.context.get("to").is_none() => (html::location(site, at, false)),
                 _ => (text),
             }
         }

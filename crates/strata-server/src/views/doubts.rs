@@ -134,7 +134,7 @@ impl Doubts {
             @for reason in &self.reasons {
                 p.soft.why {
                     (html::prose(&reason.message))
-                    @if let Some(at) = &reason.location { " " (html::location(Some(site), at, false)) }
+                    @if let Some(at) = &reason.location { " " (html::location(site, at, false)) }
                 }
             }
         }

@@ -89,7 +89,7 @@ impl View for KeyHistory<'_> {
                 }
             }
             @for (place, blame) in self.places.iter().zip(&*self.blames) {
-                h2 { (html::location(Some(site), place, true)) }
+                h2 { (html::location(site, place, true)) }
                 (self.changes(blame))
             }
             @if self.places.is_empty() { p.empty { "No data file sets it." } }

@@ -54,11 +54,12 @@ struct KeyRow<'c> {
 
 impl<'c> HostView<'c> {
     pub(super) fn new(context: Context<'c>, name: &str) -> Result<Self, Problem> {
-        let fleet = &context.site().fleet;
-        let id = context.site().host(name)?;
+        let site = context.site();
+        let fleet = &site.fleet;
+        let id = site.host(name)?;
         let failure = fleet.failure(id);
         let levels = fleet.levels(id);
-        let site = context.site();
+        let mut keys = Vec::new();
         if context.form != Form::Json {
             let plan = site.plan(id);
             // A page can fill in the resources later, but a download cannot.
@@ -67,23 +68,13 @@ impl<'c> HostView<'c> {
             }
             let tree = ValueTree::new(context, id)?;
             let paging = Paging::new(context, tree.line_count(), TREE_LINES)?;
-            return Ok(Self {
-                context,
-                id,
-                keys: Vec::new(),
-                tree: Some(tree),
-                plan,
-                paging,
-                levels,
-                failure,
-            });
+            return Ok(Self { context, id, keys, tree: Some(tree), plan, paging, levels, failure });
         }
 
         let words = context.words();
         let mut found = fleet.keys_of(id);
         found.retain(|key| words.matches(key.as_str()));
         let paging = Paging::new(context, found.len(), ITEMS)?;
-        let mut keys = Vec::new();
         for &key in &found[paging.range()] {
             let merge = context.merge(key)?;
             let (state, locations) = fleet.lookup(id, key, merge.as_ref())?;
@@ -126,7 +117,7 @@ impl<'c> HostView<'c> {
                     @for PlannedResource { address, location, .. } in found.iter().take(MAX_RESOURCES) {
                         tr {
                             td { a.mono data-row href=(catalog().with("q", address)) { (html::wrapping_path(address)) } }
-                            td { @if let Some(location) = location { (html::location(Some(site), location, false)) } }
+                            td { @if let Some(location) = location { (html::location(site, location, false)) } }
                         }
                     }
                 } }

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use maud::{Html, html};
 use strata_hiera::{Explanation, LookupKey, Outcome, Query, StrategySource};
 use strata_kind_puppet::Fleet;
+use strata_site::model::reason::optional;
 use strata_site::records::{self, list, record};
 use strata_site::{Call, HostId, Location, Parameter, Row, State};
 use strata_value::Value;
 
 use super::doubts::Doubts;
-use super::levels::{Reasons, location_or_null};
+use super::levels::Reasons;
 use super::neighbors::neighbors;
 use super::paging::Paging;
 use super::{Context, STRATEGIES, View, environments, history, parameter, values};
@@ -58,10 +59,8 @@ struct TokenLookup {
 
 impl TokenLookup {
     fn record(&self) -> Value {
-        let mut fields = vec![
-            ("key", Value::string(&self.key)),
-            ("location", location_or_null(self.location.as_ref())),
-        ];
+        let mut fields =
+            vec![("key", Value::string(&self.key)), ("location", optional(self.location.as_ref()))];
         fields.extend(self.state.iter().flat_map(records::state));
         record(fields)
     }
@@ -108,7 +107,7 @@ impl<'c> KeyView<'c> {
             reasons: Reasons::new(site, host, &key, &explanation),
             parameter,
             calls: hiera.map_or_default(|it| it.calls(host, &key)),
-            merging_call: site.merging_call(&key).filter(|_| context.get("merge").is_none()),
+            merging_call: site.fleet.merging_call(&key).filter(|_| context.get("merge").is_none()),
             rows,
             host,
             context,
@@ -191,13 +190,13 @@ impl<'c> KeyView<'c> {
 
     /// The parameter and the options, which matter less than the answer.
     fn details(&self) -> Html {
-        let site = Some(&**self.context.site());
+        let site = self.context.site();
         let with_merge = |name| Address::from(self.route(self.key.as_str())).with("merge", name);
-        let is_mergeable = self.context.site().fleet.about().has_classes
+        let is_mergeable = site.fleet.about().has_classes
             && self.reasons.levels.iter().filter(|it| it.location.is_some()).count() > 1;
         html! {
             dl.about {
-                (parameter::terms(self.context.site(), self.parameter.as_ref()))
+                (parameter::terms(site, self.parameter.as_ref()))
                 @if !self.calls.is_empty() {
                     dt { "Read by" }
                     dd { @for call in self.calls.iter().take(MAX_CALLS) { div {
@@ -228,7 +227,7 @@ impl<'c> KeyView<'c> {
                     dt { "Converted to" }
                     dd {
                         code { (ty) } span.soft { " by " }
-                        @if let Some(at) = self.context.site().fleet.locate(self.host, *origin) { (html::location(site, &at, false)) }
+                        @if let Some(at) = site.fleet.locate(self.host, *origin) { (html::location(site, &at, false)) }
                     }
                 }
             }
@@ -252,7 +251,7 @@ impl<'c> KeyView<'c> {
                                 }
                             }
                             td { @if let Some(state) = state { (html::state(state)) } }
-                            td { @if let Some(at) = location { (html::location(Some(site), at, false)) } }
+                            td { @if let Some(at) = location { (html::location(site, at, false)) } }
                         }
                     }
                 } }
@@ -317,7 +316,7 @@ impl View for KeyView<'_> {
         let name = self.key.as_str();
         let value = self.state.value().filter(|_| !self.doubts.has_variants());
         let leaves = value.into_iter().flat_map(Value::leaves).map(|(path, leaf)| {
-            let location = location_or_null(site.fleet.locate(self.host, leaf.origin()).as_ref());
+            let location = optional(site.fleet.locate(self.host, leaf.origin()).as_ref());
             record([("path", Value::string(path.to_string())), ("location", location)])
         });
         let calls = self.calls.iter().map(|call| {
@@ -331,7 +330,7 @@ impl View for KeyView<'_> {
         let lookups = self.lookups.iter().map(TokenLookup::record);
         let merge = record([
             ("strategy", Value::string(self.explanation.strategy)),
-            ("location", location_or_null(self.strategy_location().as_ref())),
+            ("location", optional(self.strategy_location().as_ref())),
         ]);
 
         let mut fields =

@@ -3,6 +3,7 @@
 use maud::{Html, html};
 use strata_hiera::{Explanation, Layer, LevelReport, LookupKey, Outcome};
 use strata_merge::Decision;
+use strata_site::model::reason::optional;
 use strata_site::records::{self, list, record};
 use strata_site::{HostId, Location};
 use strata_value::{Origin, Path, Value};
@@ -71,8 +72,8 @@ impl Dropped {
         record([
             ("path", Value::string(&self.path)),
             ("reason", Value::string(self.reason)),
-            ("by", location_or_null(self.by.as_ref())),
-            ("lost", location_or_null(self.lost.as_ref())),
+            ("by", optional(self.by.as_ref())),
+            ("lost", optional(self.lost.as_ref())),
         ])
     }
 }
@@ -97,7 +98,7 @@ impl LevelFile {
             ("name", Value::string(&self.report.name)),
             ("place", self.report.place.as_ref().map_or(Value::NULL, Value::string)),
             ("outcome", Value::string(self.outcome)),
-            ("location", location_or_null(self.location.as_ref())),
+            ("location", optional(self.location.as_ref())),
         ];
         if let Some(value) = &self.part {
             fields.push(("written", records::writable(value)));
@@ -132,7 +133,6 @@ impl<'c> Reasons<'c> {
     /// `answer` is at the top of the page, so the level that has it does not repeat it.
     pub(super) fn html(&self, answer: Option<&Value>, colors: &mut Colors) -> Html {
         let lacks_key = |level: &LevelFile| level.location.is_none() && level.outcome != "unknown";
-        let site = Some(self.site);
         html! {
             h2 { "Levels, highest first" }
             div.levels {
@@ -154,9 +154,9 @@ impl<'c> Reasons<'c> {
                     @for Dropped { path, phrase, by, lost, .. } in self.decisions.iter().take(SHOWN_DECISIONS) {
                         li {
                             @if !path.is_empty() { code { (path) } " " }
-                            @if let Some(at) = lost { span.soft { "in " } (html::location(site, at, true)) " " }
+                            @if let Some(at) = lost { span.soft { "in " } (html::location(self.site, at, true)) " " }
                             span.soft { (phrase) " " }
-                            @if let Some(at) = by { (html::location(site, at, false)) }
+                            @if let Some(at) = by { (html::location(self.site, at, false)) }
                         }
                     }
                     @if self.decisions.len() > SHOWN_DECISIONS {
@@ -194,7 +194,7 @@ impl<'c> Reasons<'c> {
                 }
                 span {
                     @match (location, self.site.fleet.file(place)) {
-                        (Some(at), _) => (html::location(Some(self.site), at, true)),
+                        (Some(at), _) => (html::location(self.site, at, true)),
                         (None, Some(file)) => (html::file_link(file.path())),
                         (None, None) => span.mono { (html::wrapping(place)) },
                     }
@@ -234,8 +234,4 @@ fn outcome(outcome: &Outcome) -> (&'static str, Origin) {
         Outcome::Undefined(_) => ("undefined-variable", Origin::NONE),
         Outcome::Failed(_) => ("unknown", Origin::NONE),
     }
-}
-
-pub(super) fn location_or_null(location: Option<&Location>) -> Value {
-    location.map_or(Value::NULL, records::location)
 }

@@ -73,7 +73,7 @@ impl View for KeyList<'_> {
                     tr {
                         td { a.mono data-row href=(Route::Values(key.into())) { (html::wrapping(key)) } }
                         td {
-                            @if let [one] = &places[..] { (html::location(Some(self.0.context.site()), one, false)) }
+                            @if let [one] = &places[..] { (html::location(self.0.context.site(), one, false)) }
                             @else { span.at { (count(places.len(), "file")) } }
                         }
                     }

@@ -193,7 +193,7 @@ impl<'c> Context<'c> {
             return Ok(None);
         }
         let given = self.address.word("merge", &STRATEGIES)?.map(Value::string);
-        Ok(given.or_else(|| self.site().merging_call(key)?.merge))
+        Ok(given.or_else(|| self.site().fleet.merging_call(key)?.merge))
     }
 
     fn findings(self) -> impl Iterator<Item = &'c Finding> + Clone {

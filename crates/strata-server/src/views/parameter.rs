@@ -16,7 +16,7 @@ pub(super) fn terms(site: &Snapshot, parameter: Option<&Parameter>) -> Html {
     html! {
         @if let Some(text) = description { dt { "Meaning" } dd { (html::prose(text)) } }
         dt { "Parameter" }
-        dd { code { (ty.as_deref().unwrap_or("Any")) } span.soft { " in " } (html::location(Some(site), location, false)) }
+        dd { code { (ty.as_deref().unwrap_or("Any")) } span.soft { " in " } (html::location(site, location, false)) }
         dt { "Default" }
         dd { @if let Some(default) = default { code { (default) } } @else { span.soft { "none in the code" } } }
     }

@@ -69,7 +69,7 @@ fn reason(site: &Snapshot, host: HostId, reason: &Reason) -> Html {
                 } @else {
                     code { (html::wrapping(key)) }
                 }
-                @if let Some(at) = location { " " (html::location(Some(site), at, false)) }
+                @if let Some(at) = location { " " (html::location(site, at, false)) }
             }
             Reason::Default(name, _) => { "default of " code { "$" (name) } }
             Reason::Host(name) => { "the host's " code { (name) } }

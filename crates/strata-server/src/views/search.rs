@@ -144,18 +144,13 @@ impl<'c> SiteMatches<'c> {
             // A key that leads to a host's value need not be listed again.
             for (rank, name) in keys.into_iter().take(limit) {
                 if matches.iter().all(|known| known.name != name) {
-                    matches.push(Match { rank, kind: Kind::Key, name: name.into(), host: None });
+                    matches.push(Match::new(rank, Kind::Key, name));
                 }
             }
             // A path has a page too, and so has a parameter that no data sets.
             let is_path = || site.key(text).is_some_and(|key| site.fleet.has_value(&key));
             if !site.has_key(text) && (site.fleet.parameter(0, text).is_some() || is_path()) {
-                matches.push(Match {
-                    rank: Rank::Whole,
-                    kind: Kind::Key,
-                    name: text.into(),
-                    host: None,
-                });
+                matches.push(Match::new(Rank::Whole, Kind::Key, text));
             }
         }
         if is_wanted(Kind::Host) {
@@ -172,12 +167,7 @@ impl<'c> SiteMatches<'c> {
             && new_host::parse(text).is_ok()
             && site.find_host(text).is_none()
         {
-            matches.push(Match {
-                rank: Rank::Inside,
-                kind: Kind::NewHost,
-                name: text.into(),
-                host: None,
-            });
+            matches.push(Match::new(Rank::Inside, Kind::NewHost, text));
         }
         let values = if is_wanted(Kind::Value) {
             FoundValues::new(context, &words, limit)
@@ -192,7 +182,11 @@ impl<'c> SiteMatches<'c> {
     }
 }
 
-impl Match<'_> {
+impl<'c> Match<'c> {
+    fn new(rank: Rank, kind: Kind, name: &'c str) -> Self {
+        Self { rank, kind, name: name.into(), host: None }
+    }
+
     fn route(&self) -> Route {
         let name = self.name.to_string();
         match (self.kind, self.host) {
@@ -247,7 +241,7 @@ impl SiteMatches<'_> {
             @if !self.readers.is_empty() {
                 h2 { "Read in" }
                 table.list { tbody { @for (key, location) in &self.readers {
-                    tr { td { code { (key) } } td { (html::location(Some(self.context.site()), location, true)) } }
+                    tr { td { code { (key) } } td { (html::location(self.context.site(), location, true)) } }
                 } } }
             }
         }
@@ -265,12 +259,8 @@ impl SiteMatches<'_> {
         };
         let mut all = Vec::new();
         for found in &self.matches {
-            all.push(record(fields(
-                found.kind,
-                &found.name,
-                found.host,
-                found.route().to_string(),
-            )));
+            let page = found.route().to_string();
+            all.push(record(fields(found.kind, &found.name, found.host, page)));
         }
         for (found, reach) in self.values.iter().flat_map(|values| &values.shown) {
             let mut own =
@@ -350,7 +340,7 @@ impl FoundValues {
                                 @else { code { (html::wrapping(path)) } }
                             }
                             td { @if let Some(value) = found.excerpt(&words) { (html::brief(&value)) } p.soft { (reach.in_words(site.noun())) } }
-                            td { (html::location(Some(site), location, false)) }
+                            td { (html::location(site, location, false)) }
                         }
                     }
                 } }
@@ -367,12 +357,7 @@ fn keys_of<'s>(site: &'s Snapshot, host: HostId, words: &Words, limit: usize) ->
     // The pages of a stack show its keys as paths, which start with `var`.
     if found.is_empty() {
         let by_path = keys.filter(|key| words.matches(&site.fleet.path_of_key(key))).take(limit);
-        found.extend(by_path.map(|key| Match {
-            rank: Rank::Inside,
-            kind: Kind::Key,
-            name: key.into(),
-            host: None,
-        }));
+        found.extend(by_path.map(|key| Match::new(Rank::Inside, Kind::Key, key)));
     }
     found.into_iter().map(|it| Match { host: Some(site.name(host)), ..it }).collect()
 }
@@ -473,7 +458,7 @@ fn best<'s>(
     limit: usize,
 ) -> Vec<Match<'s>> {
     let found = words.best(names).into_iter().take(limit);
-    found.map(|(rank, name)| Match { rank, kind, name: name.into(), host: None }).collect()
+    found.map(|(rank, name)| Match::new(rank, kind, name)).collect()
 }
 
 fn all(names: &[String]) -> impl Iterator<Item = &str> {

@@ -145,7 +145,7 @@ impl<'c> ValueTree<'c> {
                     td { @if has_values { (line.value_html(context, host)) } }
                     td {
                         (line.origin_html(context, host))
-                        @if line.depth == 0 && let Some(call) = site.merging_call(line.key) {
+                        @if line.depth == 0 && let Some(call) = site.fleet.merging_call(line.key) {
                             p.soft { "merged " (call.strategy().unwrap_or_default()) " by code" }
                         }
                     }
@@ -193,7 +193,7 @@ impl TreeLine<'_> {
         let locations = self.leaf.as_ref().map(|state| state.locations(site.fleet.sources(host)));
         html! {
             @match locations.as_deref().unwrap_or_default() {
-                [one] => (html::location(Some(site), one, false)),
+                [one] => (html::location(site, one, false)),
                 [] => {}
                 more => span.at { (count(more.len(), "file")) },
             }

@@ -57,7 +57,7 @@ impl<'c> ValueList<'c> {
             name,
             root,
             hosts: total,
-            merging_call: site.merging_call(&key),
+            merging_call: site.fleet.merging_call(&key),
             key,
             parameter,
             rows,
@@ -76,7 +76,7 @@ impl View for ValueList<'_> {
             @if context.get("merge") == Some(OWN_MERGE) { ", without the merge of the code" }
             @else if let Some(strategy) = context.get("merge") { ", merged " b { (strategy) } }
             @else if let Some(call) = &self.merging_call {
-                ", merged " b { (call.strategy().unwrap_or_default()) } " by " (html::location(Some(context.site()), &call.location, false))
+                ", merged " b { (call.strategy().unwrap_or_default()) } " by " (html::location(context.site(), &call.location, false))
             }
             (history::link(context.site(), &self.root, &self.key, None)) " · " (context.csv_link())
         };
@@ -132,7 +132,7 @@ pub(super) fn note_of_merge(context: Context<'_>, call: Option<&Call>, route: Ro
         @if let Some(call) = call.filter(|_| context.get("merge").is_none()) {
             p.soft {
                 "This is the value that " code { (call.function) } " gets in "
-                (html::location(Some(context.site()), &call.location, false))
+                (html::location(context.site(), &call.location, false))
                 (html::prose(". `strata lookup` shows it with `--merge code`, and otherwise "))
                 a href=(route.with("merge", OWN_MERGE)) { "without that merge" } "."
             }
@@ -225,7 +225,7 @@ pub(super) fn table<'r>(
                             }
                         }))
                         @let error = row.state.error().and_then(|error| error.location.as_ref());
-                        @if !is_own { (html::locations(Some(site), row.locations.iter().chain(error))) }
+                        @if !is_own { (html::locations(site, row.locations.iter().chain(error))) }
                     }
                     td {
                         @if is_own { b { "this " (site.noun()) } }
