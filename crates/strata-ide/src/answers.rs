@@ -6,6 +6,8 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Code, Severity};
 
+use crate::request::Request;
+
 /// The most candidates of one completion. The rest are left out.
 const MAX_COMPLETIONS: usize = 200;
 /// The most results of a search. The rest are left out.
@@ -195,6 +197,13 @@ impl Completions {
             let label = if needs_quotes { format!("'{text}'") } else { text.to_owned() };
             let kind = SymbolKind::Member;
             self.items.push(Completion { label, kind, detail: String::new(), suffix: "" });
+        }
+    }
+
+    /// Adds the names of the facts below a path.
+    pub(crate) fn add_facts(&mut self, request: &Request<'_>, path: &[&str]) {
+        for name in request.fleet().map_or_default(|it| it.fact_names(path)) {
+            self.add(name, SymbolKind::Property, "", "");
         }
     }
 

@@ -32,6 +32,7 @@ const MAX_LINES: usize = 20;
 const MAX_ENTRIES: usize = 3;
 
 /// A text without its syntax errors.
+#[derive(Default)]
 pub(crate) struct Repair {
     pub text: String,
     /// The parts that have become spaces.
@@ -71,12 +72,7 @@ impl Syntax {
 impl Repair {
     /// Returns `None` if the text has no error, or if no part explains one.
     pub(crate) fn new(name: &str, text: &str, syntax: Syntax) -> Option<Self> {
-        let mut repair = Self {
-            text: text.to_owned(),
-            set_aside: SetAside::default(),
-            errors: Vec::new(),
-            sources: SourceMap::default(),
-        };
+        let mut repair = Self { text: text.to_owned(), ..Self::default() };
         for _ in 0..MAX_PARTS {
             let file = repair.sources.add(name, repair.text.as_str().into());
             let Some((offset, error)) = syntax.first_error(&file) else {
@@ -103,8 +99,8 @@ fn culprit(text: &str, offset: usize, syntax: Syntax) -> Option<Range<usize>> {
     let mut starts: Vec<_> =
         lines.iter().map(|it| it.start).filter(|it| starts_entry(&text[*it..])).collect();
     starts.push(text.len());
-    let entries: Vec<_> = starts.windows(2).map(|pair| pair[0]..pair[1]).collect();
-    let mut entries: Vec<_> = entries.into_iter().filter(|it| it.start <= offset).collect();
+    let mut entries: Vec<_> = starts.windows(2).map(|pair| pair[0]..pair[1]).collect();
+    entries.retain(|it| it.start <= offset);
     let end_of_entry = entries.last().map_or(text.len(), |it| it.end);
 
     let mut candidates = Vec::new();

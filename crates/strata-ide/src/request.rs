@@ -6,8 +6,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{SourceMap, Span};
 use strata_files::path::PathExt as _;
+use strata_kind_puppet::CodeIndex;
 use strata_kind_puppet::repository::PuppetSite;
 use strata_repository::real;
+use strata_site::AnyFleet;
 use strata_workspace::Workspace;
 
 use crate::Place;
@@ -66,6 +68,16 @@ impl<'r> Request<'r> {
         PuppetSite::of(self.workspace?).ok()
     }
 
+    /// The index of the code, if the site is a Hiera tree that can be read.
+    pub(crate) fn code_index(&self) -> Option<CodeIndex<'r>> {
+        Some(self.tree()?.index().ok()?.code_index())
+    }
+
+    /// The hosts that the file may concern.
+    pub(crate) fn fleet(&self) -> Option<Arc<dyn AnyFleet>> {
+        self.workspace?.fleet_around(self.path).ok()
+    }
+
     /// The workspace, if it is that of a layered project, a document or Terraform.
     pub(crate) fn with_layers(&self) -> Option<&'r Workspace> {
         self.workspace.filter(|it| !it.about().has_classes)
@@ -109,7 +121,7 @@ impl<'r> Request<'r> {
 /// Most locations are only a start. This takes the word or the quoted string that follows.
 pub(crate) fn widened(text: &str, range: Range<usize>) -> Range<usize> {
     let Some(rest) = text.get(range.start..).filter(|_| range.is_empty()) else { return range };
-    let line = rest.split(['\r', '\n']).next().unwrap_or_default();
+    let line = line_after(rest, 0);
     let length = match line.chars().next() {
         Some(quote @ ('\'' | '"')) => line[1..].find(quote).map_or(line.len(), |at| at + 2),
         Some(first) => {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use strata_codec::yaml::{Outline, WrittenEntry};
 use strata_kind_settings::files_of_environment;
-use strata_site::AnyFleet;
 
 use crate::request::{Request, line_after, line_before};
 use crate::{Completions, Hover, Place, SymbolKind, data, values};
@@ -87,9 +86,7 @@ struct File {
 
 /// Reads the files of the environments around the open one.
 fn files(request: &Request<'_>) -> Vec<File> {
-    let fleet = request.workspace.and_then(|it| it.fleet_around(request.path).ok());
-    let Some(fleet) = fleet else { return Vec::new() };
-    let fleet: &dyn AnyFleet = &*fleet;
+    let Some(fleet) = request.fleet() else { return Vec::new() };
     let file = |path: &str| {
         let text = request.read(path);
         let is_base =

@@ -23,6 +23,7 @@ const MARKERS: [&[&str]; 5] = [
 /// A position among the workspaces.
 pub(crate) type SiteId = usize;
 
+#[derive(Default)]
 pub(crate) struct Sites {
     options: Options,
     pub workspaces: Vec<Workspace>,
@@ -49,14 +50,7 @@ enum Reading {
 
 impl Sites {
     pub(crate) fn new(options: Options) -> Self {
-        Self {
-            options,
-            workspaces: Vec::new(),
-            known: HashMap::new(),
-            visited: HashMap::new(),
-            paths_to_watch: Vec::new(),
-            failures: HashMap::new(),
-        }
+        Self { options, ..Self::default() }
     }
 
     pub(crate) fn of_file(&mut self, file: &Path) -> Option<SiteId> {

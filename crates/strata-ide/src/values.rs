@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::disclosure::{ShownRows, ShownValues};
 use strata_diagnostics::{count, one_line};
 use strata_files::path::PathExt as _;
-use strata_site::records::json;
+use strata_site::records::{SENSITIVE, json};
 use strata_site::{AnyFleet, Fate, Location, Row, State};
 use strata_workspace::Workspace;
 
@@ -34,7 +34,7 @@ pub(crate) fn lines(request: &Request<'_>, values: &ShownValues, missing: &str) 
 fn table(workspace: &Workspace, shown: &ShownRows, missing: &str) -> Vec<String> {
     let fleet = &*shown.fleet;
     let value = |row: &Row| match &row.state {
-        State::Value(value) if !value.marks().is_empty() => shown.placeholder.to_owned(),
+        State::Value(value) if !value.marks().is_empty() => SENSITIVE.to_owned(),
         State::Value(value) => cut(&json(value), VALUE_COLUMNS),
         State::Missing => missing.to_owned(),
         State::Unknown => "(unknown)".to_owned(),
@@ -96,12 +96,8 @@ pub(crate) fn hints(request: &Request<'_>, range: Range<usize>) -> Vec<Hint> {
     if !matches!(request.kind, FileKind::Data | FileKind::TerraformVariables) || !is_data(request) {
         return Vec::new();
     }
-    let Some(fleet) = request.workspace.and_then(|it| it.fleet_around(request.path).ok()) else {
-        return Vec::new();
-    };
-    let Some(file) = request.disclosure().file_in(&*fleet) else {
-        return Vec::new();
-    };
+    let Some(fleet) = request.fleet() else { return Vec::new() };
+    let Some(file) = request.disclosure().file_in(&*fleet) else { return Vec::new() };
     let mut starts = vec![0];
     starts.extend(request.text.match_indices('\n').map(|(at, _)| at + 1));
     let mut hints = Vec::new();
@@ -146,6 +142,5 @@ pub(crate) fn is_data(request: &Request<'_>) -> bool {
     if let Some(workspace) = request.tree() {
         return workspace.index().is_ok_and(|it| it.code_index().is_data(&request.identity()));
     }
-    let fleet = request.workspace.and_then(|it| it.fleet_around(request.path).ok());
-    fleet.is_some_and(|fleet| request.disclosure().file_in(&*fleet).is_some())
+    request.fleet().is_some_and(|fleet| request.disclosure().file_in(&*fleet).is_some())
 }

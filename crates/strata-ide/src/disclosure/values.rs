@@ -6,7 +6,6 @@ use std::sync::Arc;
 use strata_hiera::{Dialect, LookupKey};
 use strata_kind_puppet::Fleet;
 use strata_repository::real;
-use strata_site::records::SENSITIVE;
 use strata_site::{AnyFile, AnyFleet, Row, State};
 use strata_value::{Key, Value};
 
@@ -33,8 +32,6 @@ pub(crate) struct ShownRows {
     pub fleet: Arc<dyn AnyFleet>,
     /// Their secrets are marked.
     pub rows: Vec<Row>,
-    /// What to say for a value that is marked as a whole.
-    pub placeholder: &'static str,
     /// The dotted path, if these are the values of a member and not of the whole variable.
     pub member: Option<String>,
     /// Nothing has judged these.
@@ -166,7 +163,7 @@ impl ShownRows {
 
     pub(super) fn new(fleet: Arc<dyn AnyFleet>, mut rows: Vec<Row>) -> Self {
         let others = rows.split_off(kept_of(&rows));
-        Self { fleet, rows, placeholder: SENSITIVE, member: None, others, written: Vec::new() }
+        Self { fleet, rows, member: None, others, written: Vec::new() }
     }
 }
 

@@ -196,13 +196,7 @@ impl Modules<'_> {
                     add_declared(all, module, "", "");
                 }
             }
-            ["facts", path @ ..] if is_layered => {
-                let fleet =
-                    self.request.workspace.and_then(|it| it.fleet_around(self.request.path).ok());
-                for name in fleet.map_or_default(|it| it.fact_names(path)) {
-                    all.add(name, SymbolKind::Property, "", "");
-                }
-            }
+            ["facts", path @ ..] if is_layered => all.add_facts(self.request, path),
             ["each"] => add_properties(all, ["key", "value"]),
             ["count"] => add_properties(all, ["index"]),
             ["path"] => add_properties(all, ["module", "root"]),

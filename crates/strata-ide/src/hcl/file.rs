@@ -9,6 +9,7 @@ use strata_syntax::{Parsed, SourceFile, Tree, parse_body, parse_expression};
 
 use crate::SymbolKind;
 
+#[derive(Default)]
 pub(super) struct HclFile {
     pub path: String,
     pub text: Arc<str>,
@@ -36,13 +37,7 @@ pub(super) struct WrittenAttribute {
 
 impl HclFile {
     pub(super) fn read(path: String, text: Arc<str>) -> Self {
-        let mut file = Self {
-            path,
-            text,
-            declarations: Vec::new(),
-            references: Vec::new(),
-            calls: Vec::new(),
-        };
+        let mut file = Self { path, text, ..Self::default() };
         if crate::kind::is_json(file.path.as_ref()) {
             let document = Parsed::json(SourceFile::new(file.path.clone(), Arc::clone(&file.text)));
             file.add_declarations(&Body::of_json(&document));

@@ -89,7 +89,7 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
         Name::Fact(path) => {
             let (last, above) = path.split_last()?;
             all = start(last)?;
-            add_facts(request, &mut all, &above.iter().map(String::as_str).collect::<Vec<_>>());
+            all.add_facts(request, &above.iter().map(String::as_str).collect::<Vec<_>>());
         }
         Name::Template(path) => all = paths(navigator.index?, "templates", &typed(path)?, offset),
         Name::File(path) => all = paths(navigator.index?, "files", &typed(path)?, offset),
@@ -99,14 +99,14 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
 }
 
 fn in_data(request: &Request<'_>, offset: usize) -> Option<Completions> {
-    let index = request.tree()?.index().ok()?.code_index();
+    let index = request.code_index()?;
     let (role, typed) = data::typed_at(request.text, offset)?;
     let mut all = Completions::new(typed, offset);
     match role {
         Role::Fact => {
             let mut path: Vec<_> = typed.split('.').collect();
             all = Completions::new(path.pop()?, offset);
-            add_facts(request, &mut all, &path);
+            all.add_facts(request, &path);
         }
         _ if !index.is_data(&request.identity()) => return None,
         Role::Key => add_keys(index, &mut all, typed, data::suffix_of_key(request.text, offset)),
@@ -142,13 +142,6 @@ fn add_keys(index: CodeIndex<'_>, all: &mut Completions, typed: &str, suffix: &'
     }
     for key in index.keys(typed).filter(|key| *key != typed) {
         all.add(key, SymbolKind::Key, "", suffix);
-    }
-}
-
-fn add_facts(request: &Request<'_>, all: &mut Completions, path: &[&str]) {
-    let fleet = request.workspace.and_then(|it| it.fleet_around(request.path).ok());
-    for name in fleet.map_or_default(|it| it.fact_names(path)) {
-        all.add(name, SymbolKind::Property, "", "");
     }
 }
 
@@ -255,12 +248,7 @@ impl Navigator<'_> {
                 add(&self.visible(&file, scope), &format!("{class}::"));
             }
         } else {
-            let starts = if file.language == Language::Erb {
-                self.callers(file)
-            } else {
-                vec![(Rc::clone(file), scope)]
-            };
-            for (file, scope) in &starts {
+            for (file, scope) in &self.scopes_of_use(file, scope) {
                 add(&self.visible(file, *scope), "");
             }
             add(&self.top_scopes(typed), "");

@@ -59,7 +59,7 @@ impl<'r> Navigator<'r> {
 
     /// Takes another text for the open file.
     pub(super) fn with_text(request: &'r Request<'r>, text: Arc<str>) -> Self {
-        let index = request.tree().and_then(|it| it.index().ok()).map(|it| it.code_index());
+        let index = request.code_index();
         let mut navigator = Self {
             request,
             index,
@@ -198,13 +198,8 @@ impl<'r> Navigator<'r> {
                 self.scope_of(&Name::Class(class)).map(|(file, at)| self.visible(&file, at));
             return scopes.and_then(|all| first_binding(&all, name)).into_iter().collect();
         }
-        let starts = if file.language == Language::Erb {
-            self.callers(file)
-        } else {
-            vec![(Rc::clone(file), scope)]
-        };
         let mut targets = Vec::new();
-        for (file, scope) in starts {
+        for (file, scope) in self.scopes_of_use(file, scope) {
             if let Some(target) = first_binding(&self.visible(&file, scope), written)
                 && !targets.contains(&target)
             {
@@ -215,6 +210,15 @@ impl<'r> Navigator<'r> {
             targets.push(Target::Top(written.to_owned()));
         }
         targets
+    }
+
+    /// Lists the scopes in which a variable is read. An ERB template reads it in each scope that renders it.
+    pub(super) fn scopes_of_use(&self, file: &Rc<CodeText>, scope: usize) -> Vec<ScopeRef> {
+        if file.language == Language::Erb {
+            self.callers(file)
+        } else {
+            vec![(Rc::clone(file), scope)]
+        }
     }
 
     /// Lists the scopes that code in one of them sees before the node and the top scope, innermost first.
@@ -232,7 +236,7 @@ impl<'r> Navigator<'r> {
     }
 
     /// Lists the scopes that render a template. Those of its own module are enough, if there are any.
-    pub(super) fn callers(&self, template: &CodeText) -> Vec<ScopeRef> {
+    fn callers(&self, template: &CodeText) -> Vec<ScopeRef> {
         if let Some(known) = self.callers.borrow().get(&template.path) {
             return known.clone();
         }

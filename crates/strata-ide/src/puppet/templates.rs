@@ -11,7 +11,7 @@ const MAX_TURNS: usize = 60;
 
 /// Returns the path by which the site reads the open file, if that is a template.
 pub(crate) fn template_path(request: &Request<'_>) -> Option<String> {
-    let place = request.tree()?.index().ok()?.code_index().place_of(&request.identity())?;
+    let place = request.code_index()?.place_of(&request.identity())?;
     (place.directory == "templates").then(|| place.path.to_owned())
 }
 
