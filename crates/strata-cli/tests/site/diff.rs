@@ -52,6 +52,7 @@ fn it_works_below_the_site_in_a_subdirectory_of_the_repository() {
     site.run("strata init; (cd ..; commit); git mv data/roles/web.yaml data/roles/Web.yaml");
     site.says(4, "cd data; strata diff", "was ../data/roles/web.yaml:2");
     site.says(4, "strata diff", "no host reads 1 changed file: `data/roles/Web.yaml`");
+    site.says(4, "strata diff --verbose", "check the file names against the hierarchy");
 }
 
 #[test]

@@ -82,6 +82,7 @@ impl PuppetSite<'_> {
         }
 
         let mut diff = fleets.old.review(&fleets.new, ledger, request.wanted_keys());
+        diff.about = Fleet::ABOUT;
         if self.options.select.is_given() || self.hosts()?.new.is_some() {
             // The changed files that the selected hosts do not read are probably for the other hosts.
             diff.unread.clear();
