@@ -24,8 +24,10 @@ impl Sites {
         others: &[SiteDiff],
         request: &DiffRequest<'_>,
     ) -> BTreeSet<String> {
-        let mut lists: Vec<_> = others.iter().map(|it| it.diff.not_read.clone()).collect();
-        lists.extend(review.diffs.iter_mut().map(|(_, it)| std::mem::take(&mut it.diff.not_read)));
+        let mut lists: Vec<_> = others.iter().map(|it| it.diff.unread.by_strata.clone()).collect();
+        lists.extend(
+            review.diffs.iter_mut().map(|(_, it)| std::mem::take(&mut it.diff.unread.by_strata)),
+        );
         let mut not_read = lists.into_iter().reduce(|one, next| &one & &next).unwrap_or_default();
         let root = self.selected[0].repository().map_or_default(|found| found.root);
         self.settings.remove_ignored(&mut not_read, &root);
@@ -55,8 +57,8 @@ impl Sites {
             }
         }
         if let Some((_, worst)) = review.diffs.iter_mut().min_by_key(|(_, it)| it.diff.rank()) {
-            worst.diff.unread_data = data;
-            worst.diff.not_read.clone_from(&not_read);
+            worst.diff.unread.likely_data = data;
+            worst.diff.unread.by_strata.clone_from(&not_read);
         }
         not_read
     }
@@ -151,7 +153,7 @@ impl Workspace {
         };
         if let Ok(result) = self.diff(&for_files) {
             read.add(&result);
-            return names.retain(|name| result.diff.not_read.contains(name));
+            return names.retain(|name| result.diff.unread.by_strata.contains(name));
         }
         // The errors concern hosts that the user has not asked about.
         let paths: Vec<_> = names.iter().map(|name| root.join(name)).collect();

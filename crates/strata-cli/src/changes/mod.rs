@@ -212,8 +212,8 @@ impl<'a> PrintableDiff<'a> {
 
     fn is_clear(&self) -> bool {
         self.status() == Status::Success
-            && self.diff.unread.is_empty()
-            && self.diff.not_read.is_empty()
+            && self.diff.unread.by_hosts.is_empty()
+            && self.diff.unread.by_strata.is_empty()
     }
 
     fn notes_of_command(&self) -> Vec<Note> {

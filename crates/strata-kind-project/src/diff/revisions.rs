@@ -57,10 +57,7 @@ impl ProjectSite {
         }
         self.add_unseen(&sides.changes, &mut ledger);
         let mut diff = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request.wanted_keys());
-        if site.options.select.is_given() || site.hosts()?.new.is_some() {
-            // The changed layers that no selected host reads are probably for the other hosts.
-            diff.unread.clear();
-        }
+        site.excuse_files_of_other_hosts(&mut diff)?;
         Ok(SiteDiff::of_fleets(diff, fleets))
     }
 

@@ -13,8 +13,8 @@ use strata_files::OldAndNew;
 use strata_site::diff::change::edit_without_values;
 use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::{
-    Change, Diff, Differences, Edit, Effect, Excerpt, Gap, Kind, Ledger, Remainder, RemainderKind,
-    WHOLE_HOST,
+    Change, Diff, Differences, Edit, Effect, Excerpt, Gap, HostKind, Kind, Ledger, Remainder,
+    RemainderKind, WHOLE_HOST,
 };
 use strata_site::model::marks::hidden_if;
 use strata_site::model::{HostId, State};
@@ -117,7 +117,9 @@ fn listed_keys<'f>(found: &'f Differences, ledger: &Ledger<'_>) -> BTreeSet<&'f 
     for group in &found.groups {
         for change in &group.changes {
             let key = change.edit.key.as_str();
-            if !found.has_samples || group.hosts.iter().any(|host| !ledger.is_idle(*host, key)) {
+            if found.host_kind == HostKind::Real
+                || group.hosts.iter().any(|host| !ledger.is_idle(*host, key))
+            {
                 listed.insert(key);
             }
         }

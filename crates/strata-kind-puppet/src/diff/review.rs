@@ -84,7 +84,7 @@ fn drop_blind_spots(diff: &mut Diff, names: &[&str]) {
     let mut blind_hosts = BTreeSet::new();
     for group in &mut diff.resources {
         let count_before = group.changes.len();
-        group.changes.retain(|change| change.doubt_source != DoubtSource::BlindSpot);
+        group.changes.retain(|change| change.doubt_details.source != DoubtSource::BlindSpot);
         if group.changes.len() < count_before {
             blind_hosts.extend(group.hosts.iter().copied());
         }

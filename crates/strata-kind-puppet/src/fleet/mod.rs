@@ -16,6 +16,7 @@ use std::sync::{Arc, OnceLock};
 use strata_files::Files;
 use strata_hiera::index::{Level, Section};
 use strata_hiera::{Facts, LookupKey, Store, Tree};
+use strata_site::diff::HostKind;
 use strata_site::host_name;
 use strata_site::model::HostId;
 use strata_site::secrets::Secrets;
@@ -128,6 +129,16 @@ impl Fleet {
     /// Whether the hosts are the samples of a module in its own repository. There are no real ones to fetch then.
     pub fn is_of_module(&self) -> bool {
         self.has_samples() && self.trees().any(super::is_own_module)
+    }
+
+    pub(crate) fn host_kind(&self) -> HostKind {
+        if self.is_of_module() {
+            HostKind::SamplesOfModule
+        } else if self.has_samples() {
+            HostKind::Samples
+        } else {
+            HostKind::Real
+        }
     }
 
     /// Lists the [names](host_name) of the hosts.

@@ -83,10 +83,7 @@ impl PuppetSite<'_> {
 
         let mut diff = fleets.old.review(&fleets.new, ledger, request.wanted_keys());
         diff.about = Fleet::ABOUT;
-        if self.options.select.is_given() || self.hosts()?.new.is_some() {
-            // The changed files that the selected hosts do not read are probably for the other hosts.
-            diff.unread.clear();
-        }
+        self.excuse_files_of_other_hosts(&mut diff)?;
         self.check_sides(fleets.as_ref())?;
         Ok(SiteDiff::of_fleets(diff, fleets.map(Arc::new)))
     }

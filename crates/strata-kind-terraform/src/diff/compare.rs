@@ -276,7 +276,7 @@ impl StackComparer<'_> {
         let location = part.origin().address().and_then(|start| Location::at(start, self.sources));
         let mut change = Change::doubtful(&item.address, &path, &doubt.reason, location);
         if doubt.is_indirect {
-            change.doubt_source = DoubtSource::OtherDoubt;
+            change.doubt_details.source = DoubtSource::OtherDoubt;
         }
         changes.push(change);
     }

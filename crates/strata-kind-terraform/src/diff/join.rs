@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use strata_site::diff::ledger::HostEvidence;
 use strata_site::diff::tally::{ChangeOfHosts, Tally};
-use strata_site::diff::{Change, Diff, GroupCollector, Ledger, groups_of_resources};
+use strata_site::diff::{Change, Diff, GroupCollector, HostKind, Ledger, groups_of_resources};
 use strata_site::model::HostId;
 
 /// The differences of one stack, without secrets.
@@ -53,5 +53,5 @@ pub fn settle_stacks(mut ledger: Ledger<'_>, stacks: Vec<StackChanges>) -> Diff 
     groups.add(inputs);
     let mut found = groups.finish();
     found.resources = Some(groups_of_resources(planned, None));
-    Diff { has_stacks: true, about: crate::ABOUT, ..ledger.settle(found) }
+    Diff { host_kind: HostKind::Stacks, about: crate::ABOUT, ..ledger.settle(found) }
 }

@@ -55,7 +55,7 @@ impl StackOutcome {
     pub(super) fn inherit_doubt(&mut self, source: &str) {
         if !self.needs_plan() {
             self.add_doubt(&format!("it reads an output of `{source}` that may change"));
-            self.changes.planned[0].doubt_source = DoubtSource::OtherStack;
+            self.changes.planned[0].doubt_details.source = DoubtSource::OtherStack;
         }
     }
 

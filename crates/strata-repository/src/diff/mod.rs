@@ -100,9 +100,17 @@ impl OpenSite {
         if moved.is_some() {
             // A file that the move has left behind seems to be deleted, which matters only if the site read it.
             let Changes { root, changed, .. } = &*in_git.changes;
-            result.diff.not_read.retain(|name| changed.contains(&path::join(root, name)));
+            result.diff.unread.by_strata.retain(|name| changed.contains(&path::join(root, name)));
         }
         Ok(result)
+    }
+
+    /// Drops the changed files that no host reads, if the user chose the hosts. They are probably for the others.
+    pub fn excuse_files_of_other_hosts(&self, diff: &mut Diff) -> Result<(), Diagnostics> {
+        if self.options.select.is_given() || self.hosts()?.new.is_some() {
+            diff.unread.by_hosts.clear();
+        }
+        Ok(())
     }
 }
 

@@ -28,7 +28,7 @@ pub(super) fn table(context: Context<'_>, result: &SiteDiff, sides: [&str; 2]) -
 
     for (part, group) in all_groups(diff) {
         for change in group.changes.iter().filter(|change| matches(change, &words)) {
-            let mut remarks = remarks_on(change, is_between || diff.has_stacks);
+            let mut remarks = remarks_on(change, is_between || diff.has_stacks());
             if part == Part::NoEffect {
                 remarks.push("no effect".to_owned());
             }
@@ -53,7 +53,7 @@ pub(super) fn table(context: Context<'_>, result: &SiteDiff, sides: [&str; 2]) -
     for key in &diff.unknown {
         add_note(key, "unknown, and not compared", Cell::default());
     }
-    for file in &diff.not_read {
+    for file in &diff.unread.by_strata {
         add_note(file, "not read", Cell::default());
     }
     // A table without changes must not pass for an all-clear.

@@ -9,7 +9,7 @@ use strata_files::OldAndNew;
 
 use super::compare::compare_blocks;
 use super::tally::Tally;
-use super::{DiffPaths, Edit, Kind, Refreshes, ResourceFate, WHOLE_HOST};
+use super::{DiffPaths, DoubtDetails, Edit, Kind, Refreshes, ResourceFate, Risk, WHOLE_HOST};
 use crate::model::{Assumption, Location, State};
 use crate::secrets::content;
 
@@ -18,6 +18,10 @@ use crate::secrets::content;
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Change {
     pub edit: Edit,
+    /// If the edit [has a doubt](Edit::doubt), where that comes from and how serious it is.
+    pub doubt_details: DoubtDetails,
+    /// For samples, the assumptions that the change rests on. Other hosts that fit a sample may not have it.
+    pub assumes: BTreeSet<Assumption>,
     /// Where the old value is written, for any of the hosts.
     pub old_locations: BTreeSet<Location>,
     /// Where the new value is written, for any of the hosts.
@@ -32,50 +36,12 @@ pub struct Change {
     pub scopes: BTreeSet<String>,
     /// For Ansible, whether its task has a condition that only a run can decide. The edit itself is certain.
     pub is_conditional: bool,
-    /// The cause of the edit's doubt, if a fetch would remove it.
-    pub missing_input: Option<MissingInput>,
     /// How the change acts on a host by itself.
     pub effect: Effect,
-    /// For samples, the assumptions that the change rests on. Other hosts that fit a sample may not have it.
-    pub assumes: BTreeSet<Assumption>,
-    /// If the edit has a doubt, what that is about.
-    pub doubt_source: DoubtSource,
-    /// If the doubt is a new error, how likely that is.
-    pub risk: Risk,
-    /// Whether a new error counts even if another sample had the same error before the change.
-    pub is_regression: bool,
     /// Whether its resource is of a defined type, and the diff also has the resources inside that type.
     pub is_of_container: bool,
     /// Whether its resource leaves the catalog, and had `ensure => absent` or the like.
     pub was_absent: bool,
-}
-
-/// What the doubt of a change is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DoubtSource {
-    /// The change itself.
-    Own,
-    /// A place in the code that may read or run anything.
-    BlindSpot,
-    /// Another doubt, from which this one only follows.
-    OtherDoubt,
-    /// Another stack, whose output the host reads.
-    OtherStack,
-    /// The hosts that fit a sample, and differ from its typical host.
-    UntypicalHosts,
-}
-
-/// How likely it is that a doubt makes a host fail. The least likely is first.
-///
-/// The *gate* is a diff that fails only for new errors.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Risk {
-    /// The doubt is not about a new error.
-    None,
-    /// Unseen code or an opaque value may prevent the error. It passes the gate.
-    MayFail,
-    /// A typical host has the error. It stops the gate.
-    MayBreak,
 }
 
 /// How the change of a resource acts on a host by itself. The weakest effect is first.
@@ -89,23 +55,6 @@ pub enum Effect {
     Direct,
 }
 
-/// The name of a module or a fact that Strata lacks, and that `strata fetch` can get.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MissingInput {
-    Module(String),
-    Fact(String),
-}
-
-impl MissingInput {
-    /// Returns the command that fetches the input.
-    pub(crate) const fn command(&self) -> &'static str {
-        match self {
-            Self::Module(_) => "strata fetch modules",
-            Self::Fact(_) => "strata fetch hosts",
-        }
-    }
-}
-
 impl Change {
     /// Whether its hosts start failing for certain.
     pub fn fails(&self) -> bool {
@@ -114,18 +63,20 @@ impl Change {
 
     /// Whether it is a new error of a typical host.
     pub fn may_break(&self) -> bool {
-        self.risk == Risk::MayBreak
+        self.doubt_details.risk == Risk::MayBreak
     }
 
     /// Whether it is a new error, but not a certain one.
     pub fn is_possible_failure(&self) -> bool {
-        self.risk != Risk::None || self.edit.kind == Kind::Fails && !self.fails()
+        self.doubt_details.risk != Risk::None || self.edit.kind == Kind::Fails && !self.fails()
     }
 
     /// Returns a change with a direct effect, and without locations.
     pub fn new(edit: Edit) -> Self {
         Self {
             edit,
+            doubt_details: DoubtDetails::default(),
+            assumes: BTreeSet::new(),
             old_locations: BTreeSet::new(),
             new_locations: BTreeSet::new(),
             is_per_host: false,
@@ -133,11 +84,6 @@ impl Change {
             templates: BTreeSet::new(),
             scopes: BTreeSet::new(),
             is_conditional: false,
-            missing_input: None,
-            assumes: BTreeSet::new(),
-            doubt_source: DoubtSource::Own,
-            risk: Risk::None,
-            is_regression: false,
             is_of_container: false,
             was_absent: false,
             effect: Effect::Direct,

@@ -17,6 +17,7 @@ pub mod attributes;
 pub mod change;
 pub mod compare;
 pub(crate) mod declared;
+mod doubt;
 mod edit;
 pub mod excerpt;
 mod fate;
@@ -50,7 +51,8 @@ use strata_diagnostics::{Diagnostic, count};
 use strata_files::OldAndNew;
 
 use crate::model::{About, Assumption, HostId, SecretInputs};
-pub use change::{Change, DoubtSource, Effect, MissingInput, Risk};
+pub use change::{Change, Effect};
+pub use doubt::{DoubtDetails, DoubtSource, MissingInput, Risk};
 pub use edit::{Edit, Kind, Role, WHOLE_HOST};
 pub use excerpt::{Excerpt, Hunk};
 pub use fate::ResourceFate;
@@ -64,10 +66,10 @@ pub use remainder::{Remainder, RemainderKind};
 
 /// The differences between two states. It shows no secret: each is replaced with a marked null.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a separate fact about the result")]
 pub struct Diff {
     /// The number of hosts that were compared.
     pub hosts: usize,
+    pub host_kind: HostKind,
     /// The number of hosts with a change other than [`Kind::StillFails`]. With catalogs, a resource must change.
     pub changed: usize,
     /// The number of further hosts that may change.
@@ -82,28 +84,18 @@ pub struct Diff {
     pub resources: Vec<Group>,
     /// The changes of keys that change no resource of their hosts.
     pub no_effect: Vec<Group>,
-    /// Whether the hosts are samples.
-    pub has_samples: bool,
-    /// Whether the site is a module in its own repository, which has no hosts to fetch.
-    pub is_of_module: bool,
-    /// Whether the hosts are the stacks of a Terraform repository.
-    pub has_stacks: bool,
     /// For each key, the samples for which it changes only if their unknown variables choose other files or strings.
     pub possible: BTreeMap<String, Vec<HostId>>,
     /// The keys that may have changed, but whose value is [unknown](super::State::Unknown) for some host.
     pub unknown: BTreeSet<String>,
     /// The other things that may change hosts, but were not compared.
     pub gaps: Gaps,
-    /// The changed files that are data or code of this site, but that no host reads.
-    pub unread: BTreeSet<String>,
-    /// The changed files that Strata has neither read nor named as a gap, by their paths from the top of the repository.
+    /// The changed files that are not read, and that are no gap either.
+    pub unread: UnreadFiles,
+    /// The changed data files whose names fit no level of the hierarchy. They may belong to another site.
     ///
-    /// It leaves out the [incidental](FileClass::Incidental) ones.
-    pub not_read: BTreeSet<String>,
-    /// The files in `unread` whose names fit no level of the hierarchy. They may belong to another site.
+    /// Such a file may be in both [`UnreadFiles::by_hosts`] and [`UnreadFiles::by_strata`].
     pub strays: BTreeSet<String>,
-    /// The files in `not_read` that look like data of a host. With any of them, the verdict is not [`Verdict::Clear`].
-    pub unread_data: BTreeSet<String>,
     /// The parts of the change that no host shows.
     pub remainders: Vec<Remainder>,
     /// The kind of site.
@@ -127,6 +119,32 @@ pub struct Diff {
     pub missing_modules: BTreeSet<String>,
     /// For each host, how sure it is to change. `None` if it has no changes, or only [inert](Effect::Inert) ones.
     pub certainty: Vec<Option<Certainty>>,
+}
+
+/// What the hosts of a [`Diff`] are.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum HostKind {
+    /// Machines or environments that exist.
+    #[default]
+    Real,
+    Samples,
+    /// The samples of a module in its own repository, which has no real hosts to fetch.
+    SamplesOfModule,
+    /// The stacks of a Terraform repository.
+    Stacks,
+}
+
+/// The changed files that have no part in the result of a [`Diff`].
+#[derive(Debug, Default)]
+pub struct UnreadFiles {
+    /// The data or code of this site that no host reads, by the names that the user knows.
+    pub by_hosts: BTreeSet<String>,
+    /// The files that Strata has not read, by their paths from the top of the repository.
+    ///
+    /// It leaves out the [incidental](FileClass::Incidental) ones.
+    pub by_strata: BTreeSet<String>,
+    /// The files in `by_strata` that look like data of a host. With any of them, the verdict is not [`Verdict::Clear`].
+    pub likely_data: BTreeSet<String>,
 }
 
 /// The answer of a [`Diff`] to the question whether anything changes. For several diffs, the greatest one counts.
@@ -153,11 +171,19 @@ impl Diff {
         self.about.noun
     }
 
+    pub const fn has_samples(&self) -> bool {
+        matches!(self.host_kind, HostKind::Samples | HostKind::SamplesOfModule)
+    }
+
+    pub const fn has_stacks(&self) -> bool {
+        matches!(self.host_kind, HostKind::Stacks)
+    }
+
     /// Says whether anything changes.
     pub fn verdict(&self) -> Verdict {
         if !self.is_empty() {
             Verdict::Differs
-        } else if self.is_complete() && self.unread_data.is_empty() {
+        } else if self.is_complete() && self.unread.likely_data.is_empty() {
             Verdict::Clear
         } else {
             Verdict::Incomplete
@@ -227,18 +253,19 @@ impl Diff {
             match *gap {
                 Gap::UNREACHED => {}
                 // The usual help is to fetch hosts, but a module has none.
-                Gap::UNTYPICAL if self.is_of_module => {
+                Gap::UNTYPICAL if self.host_kind == HostKind::SamplesOfModule => {
                     notes.push(gap.note(items).hint(gaps::IN_A_SITE));
                 }
                 _ => notes.push(gap.note(items)),
             }
         }
-        if !self.unread.is_empty() {
-            let files = count(self.unread.len(), "changed file");
-            let message = format!("no {} reads {files}: {}", self.noun(), listed(&self.unread));
+        let unread = &self.unread.by_hosts;
+        if !unread.is_empty() {
+            let files = count(unread.len(), "changed file");
+            let message = format!("no {} reads {files}: {}", self.noun(), listed(unread));
             notes.push(Diagnostic::info("diff-unread", message).hint(self.help_for_unread()));
         }
-        if !self.unread_data.is_empty() {
+        if !self.unread.likely_data.is_empty() {
             let message = "the data that was not read may change something";
             let hint = "if it is a layer, list it in `strata.toml`; if no host gets it, add it to `diff.ignore` there";
             notes.push(Diagnostic::info("diff-not-compared", message).hint(hint));

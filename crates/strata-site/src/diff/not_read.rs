@@ -103,13 +103,13 @@ fn has(table: &str, word: &str) -> bool {
 }
 
 impl Diff {
-    /// Writes the note that names the files that were [not read](Self::not_read), data first. `is_whole` names all.
+    /// Writes the note that names the files that were [not read](super::UnreadFiles::by_strata), data first. `is_whole` names all.
     pub fn not_read_in_words(&self, is_whole: bool) -> Option<String> {
-        if self.not_read.is_empty() {
+        if self.unread.by_strata.is_empty() {
             return None;
         }
         let all: BTreeSet<_> =
-            self.not_read.iter().map(|path| (FileClass::of(path), path)).collect();
+            self.unread.by_strata.iter().map(|path| (FileClass::of(path), path)).collect();
         let data = all.iter().filter(|(class, _)| *class == FileClass::Data).count();
         let shown = if is_whole { all.len() } else { data.clamp(MIN_NAMED, MAX_NAMED) };
         let names: Vec<_> = all.iter().take(shown).map(|(_, path)| one_line(path)).collect();

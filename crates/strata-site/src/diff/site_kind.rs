@@ -15,7 +15,7 @@ impl LayoutOptions<'_> {
 }
 
 impl Diff {
-    /// Returns the help of the note about the changed files that [no host reads](Self::unread).
+    /// Returns the help of the note about the changed files that [no host reads](super::UnreadFiles::by_hosts).
     pub(super) const fn help_for_unread(&self) -> &'static str {
         if self.about.has_facts {
             "check the file names against the hierarchy or the code, and that the facts cover all hosts"

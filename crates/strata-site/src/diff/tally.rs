@@ -52,11 +52,9 @@ impl ChangeOfHosts {
         known.is_conditional |= added.is_conditional;
         known.refreshes.merge(added.refreshes);
         known.effect = known.effect.max(added.effect);
-        known.risk = known.risk.max(added.risk);
-        known.is_regression |= added.is_regression;
+        known.doubt_details.merge(added.doubt_details);
         known.is_of_container &= added.is_of_container;
         known.was_absent &= added.was_absent;
-        known.missing_input = known.missing_input.take().max(added.missing_input);
         if other.rank < self.rank {
             // Equal maps may list their keys in another order. Show the order of the first host.
             std::mem::swap(&mut known.edit, &mut added.edit);

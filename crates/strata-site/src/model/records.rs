@@ -283,13 +283,13 @@ pub fn summary(diff: &Diff, names: &[&str]) -> Vec<Field> {
         ("unknown", strings(&diff.unknown)),
     ];
     fields.extend(omissions(diff));
-    if diff.has_samples {
+    if diff.has_samples() {
         let possible = diff.possible.iter().map(|(key, samples)| {
             record([("key", Value::string(key)), ("hosts", hosts(samples, names))])
         });
         fields.extend([flag("samples"), ("possible", list(possible))]);
     }
-    if diff.has_catalogs || diff.has_samples {
+    if diff.has_catalogs || diff.has_samples() {
         fields.push(("may_change", number(diff.may_change)));
     }
     fields
@@ -323,7 +323,7 @@ fn omissions(diff: &Diff) -> Vec<Field> {
     if !diff.remainders.is_empty() {
         fields.push(("remainders", list(diff.remainders.iter().map(remainder))));
     }
-    fields.extend(unless_empty("unread", &(&diff.unread - &diff.strays)));
-    fields.extend(unless_empty("not_read", &diff.not_read));
+    fields.extend(unless_empty("unread", &(&diff.unread.by_hosts - &diff.strays)));
+    fields.extend(unless_empty("not_read", &diff.unread.by_strata));
     fields
 }

@@ -74,10 +74,10 @@ impl<'f> Filter<'f> {
             change.templates.retain(|path| !has_secret(path));
             change.scopes.retain(|scope| !has_secret(scope));
             if let Some(MissingInput::Module(name) | MissingInput::Fact(name)) =
-                &change.missing_input
+                &change.doubt_details.missing_input
                 && has_secret(name)
             {
-                change.missing_input = None;
+                change.doubt_details.missing_input = None;
             }
         }
     }

@@ -30,7 +30,7 @@ impl<'d> HiddenDiff<'d> {
     pub fn new(diff: &'d Diff, audience: Audience) -> Option<Self> {
         let has_no_values = diff.is_empty() && diff.remainders.is_empty();
         // The changes of each stack pass the filter before they are joined.
-        let is_filtered = diff.is_filtered || diff.has_stacks;
+        let is_filtered = diff.is_filtered || diff.has_stacks();
         (audience == Audience::Private || is_filtered || has_no_values).then_some(Self(diff))
     }
 }

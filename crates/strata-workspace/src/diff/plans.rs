@@ -65,7 +65,7 @@ impl Review<'_> {
     fn not_compared(&self) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         for result in self.results() {
-            names.extend(result.diff.unread_data.iter().cloned());
+            names.extend(result.diff.unread.likely_data.iter().cloned());
             for (gap, items) in &result.diff.gaps {
                 if *gap == Gap::UNCALLED_MODULE {
                     // Strata has read all stacks to find that none calls the module.

@@ -84,8 +84,7 @@ impl Fleet {
         found.written_secrets = used_secrets::moved_in_trees(fleets);
         let used = used_secrets::used_in_trees(fleets, &found);
         found.written_secrets.extend(&used);
-        found.has_samples = new.has_samples();
-        found.is_of_module = new.is_of_module();
+        found.host_kind = new.host_kind();
         found
     }
 

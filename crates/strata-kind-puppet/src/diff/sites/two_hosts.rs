@@ -85,8 +85,7 @@ impl Fleet {
         groups.add(tally);
         found.groups = groups.finish().groups;
         found.written_secrets = used_secrets::used_in_trees(OldAndNew::same(self), &found);
-        found.has_samples = self.has_samples();
-        found.is_of_module = self.is_of_module();
+        found.host_kind = self.host_kind();
         found
     }
 

@@ -343,7 +343,9 @@ fn drop_repeated_parameters(items: &mut Vec<Item<'_>>) {
 /// Removes the doubts that only follow from other doubts, and returns one node that counts them.
 fn take_indirect_doubts(items: &mut Vec<Item<'_>>) -> Option<Node> {
     let mut keys = BTreeSet::new();
-    for item in items.extract_if(.., |item| item.change.doubt_source == DoubtSource::OtherDoubt) {
+    for item in
+        items.extract_if(.., |item| item.change.doubt_details.source == DoubtSource::OtherDoubt)
+    {
         keys.insert(item.change.edit.key.as_str());
     }
     if keys.is_empty() {

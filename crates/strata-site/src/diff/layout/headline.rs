@@ -154,7 +154,7 @@ fn destructions(diff: &Diff) -> Option<String> {
 /// Counts the stacks whose state gets another place. Until someone moves it, they would create everything again.
 fn new_backends(diff: &Diff) -> Option<String> {
     let stacks = diff.count_hosts_with(|change| change.edit.moves_state());
-    (diff.has_stacks && stacks > 0)
+    (diff.has_stacks() && stacks > 0)
         .then(|| format!("the backend of {} changes", count(stacks, "stack")))
 }
 
@@ -163,7 +163,7 @@ fn doubts_only_other_hosts(diff: &Diff) -> bool {
     let changes = diff.resources.iter().flat_map(|group| &group.changes);
     let mut effective = changes.filter(|change| change.effect != Effect::Inert).peekable();
     effective.peek().is_some()
-        && effective.all(|change| change.doubt_source == DoubtSource::UntypicalHosts)
+        && effective.all(|change| change.doubt_details.source == DoubtSource::UntypicalHosts)
 }
 
 /// Says how many of the compared hosts change.
@@ -173,7 +173,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
     let compared = diff.hosts - diff.not_compiled.len();
     let noun = if !diff.not_compiled.is_empty() {
         format!("compiled {}", diff.noun())
-    } else if diff.has_samples {
+    } else if diff.has_samples() {
         host_noun(true, false).to_owned()
     } else {
         diff.noun().to_owned()
@@ -208,7 +208,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
     if compared == count_whole_hosts(diff, Kind::StillFails) && diff.hosts > 0 {
         return format!("no {} was compared", diff.noun());
     }
-    if !diff.is_conclusive() || !diff.unread_data.is_empty() {
+    if !diff.is_conclusive() || !diff.unread.likely_data.is_empty() {
         return format!("no change found in {all}");
     }
     format!("no {noun} changes ({} compared)", diff.hosts)
@@ -217,7 +217,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
 /// Says how many differences there are between two named sides.
 fn answer_for_pair(diff: &Diff, names: OldAndNew<&str>, options: &LayoutOptions<'_>) -> String {
     let both = format!("{} and {}", options.name(names.old), options.name(names.new));
-    let as_samples = if diff.has_samples { ", as samples" } else { "" };
+    let as_samples = if diff.has_samples() { ", as samples" } else { "" };
     let changes = differences(diff);
     if changes.is_empty() && diff.is_conclusive() {
         return format!("no differences between {both}{as_samples}");

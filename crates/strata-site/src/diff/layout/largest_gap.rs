@@ -33,12 +33,12 @@ pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
     }
     // Each clause has the size of its gap. In a tie the last one wins, so the least important come first.
     let mut clauses = Vec::new();
-    if !diff.unread_data.is_empty() {
-        let words = about_names(&diff.unread_data, NOT_READ);
-        clauses.push((diff.unread_data.len(), words));
-    } else if !diff.not_read.is_empty() && affects_no_host(diff) {
+    if !diff.unread.likely_data.is_empty() {
+        let words = about_names(&diff.unread.likely_data, NOT_READ);
+        clauses.push((diff.unread.likely_data.len(), words));
+    } else if !diff.unread.by_strata.is_empty() && affects_no_host(diff) {
         // Files other than data seldom reach a host, so any other gap wins.
-        clauses.push((0, about_names(&diff.not_read, NOT_READ)));
+        clauses.push((0, about_names(&diff.unread.by_strata, NOT_READ)));
     }
     if !diff.unknown.is_empty() {
         clauses.push((diff.unknown.len(), about_names(&diff.unknown, UNKNOWN)));

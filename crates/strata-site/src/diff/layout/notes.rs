@@ -32,7 +32,7 @@ fn add_full_lists(notes: &mut Vec<Note>, diff: &Diff) {
         add_list(notes, &format!("not compared ({})", gap.name), items);
     }
     add_list(notes, "unknown", &diff.unknown);
-    add_list(notes, "unread", &diff.unread);
+    add_list(notes, "unread", &diff.unread.by_hosts);
 
     let mut possible_changes = BTreeSet::new();
     for (key, samples) in &diff.possible {

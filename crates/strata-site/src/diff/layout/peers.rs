@@ -51,7 +51,7 @@ fn differing_facts(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
         return Vec::new();
     }
     let first_host_name = host_label(fleet.names()[hosts.old as usize]);
-    let missing_text = if diff.has_samples { "unknown" } else { "unset" };
+    let missing_text = if diff.has_samples() { "unknown" } else { "unset" };
 
     let mut nodes = Vec::new();
     for variable in fleet.variables() {

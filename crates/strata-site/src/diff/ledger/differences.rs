@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_files::OldAndNew;
 
-use crate::diff::{Change, Gaps, Group, Remainder};
+use crate::diff::{Change, Gaps, Group, HostKind, Remainder};
 use crate::model::{HostId, SecretInputs};
 
 /// The differences that a comparison has found. Only its [`Ledger`](super::Ledger) knows whether any may be missing.
@@ -17,8 +17,7 @@ pub struct Differences {
     /// The changes of resources. `None` unless catalogs were compared.
     pub resources: Option<Vec<Group>>,
     pub remainders: Vec<Remainder>,
-    pub has_samples: bool,
-    pub is_of_module: bool,
+    pub host_kind: HostKind,
     pub possible: BTreeMap<String, Vec<HostId>>,
     pub unknown: BTreeSet<String>,
     pub moved_keys: BTreeMap<String, OldAndNew<String>>,

@@ -175,7 +175,7 @@ impl<'l> Ledger<'l> {
         }
     }
 
-    /// Says that the site reads a changed path, so that it is not among those [not read](super::Diff::not_read).
+    /// Says that the site reads a changed path, so that it is not among those [not read](super::UnreadFiles::by_strata).
     pub fn mark_read(&mut self, path: &str) {
         if let Some(entry) = self.paths.get_mut(path) {
             entry.is_read = true;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use strata_files::path::PathExt as _;
 
 use super::{Differences, Evidence, HostEvidence, Ledger, from_root};
-use crate::diff::{Diff, FileClass, Gap, Gaps, Group, GroupCollector, Kind};
+use crate::diff::{Diff, FileClass, Gap, Gaps, Group, GroupCollector, Kind, UnreadFiles};
 use crate::model::{About, Assumption, HostId, SecretInputs};
 
 impl Ledger<'_> {
@@ -30,23 +30,19 @@ impl Ledger<'_> {
 
         let mut diff = Diff {
             hosts: self.hosts.len(),
+            host_kind: found.host_kind,
             changed: 0,
             may_change: 0,
             groups: found.groups,
             has_catalogs: found.resources.is_some(),
             resources: found.resources.unwrap_or_default(),
             no_effect: Vec::new(),
-            has_samples: found.has_samples,
-            is_of_module: found.is_of_module,
-            has_stacks: false,
             about: &About::PLAIN,
             possible: found.possible,
             unknown: found.unknown,
             gaps: found.gaps,
-            unread: BTreeSet::new(),
+            unread: UnreadFiles::default(),
             strays: BTreeSet::new(),
-            not_read: BTreeSet::new(),
-            unread_data: BTreeSet::new(),
             is_filtered: false,
             changed_files: self.paths.values().map(|entry| entry.name.clone()).collect(),
             moved_keys: found.moved_keys,
@@ -179,7 +175,7 @@ impl Ledger<'_> {
                     if entry.is_foreign {
                         diff.strays.insert(entry.name.clone());
                     }
-                    diff.unread.insert(entry.name);
+                    diff.unread.by_hosts.insert(entry.name);
                     entry.is_foreign
                 }
                 Some(Evidence::NoInput) => !entry.is_read,
@@ -188,7 +184,7 @@ impl Ledger<'_> {
             if is_not_read && let Some(changes) = self.changes {
                 let path = from_root(path, changes).slashed();
                 if FileClass::of(&path) != FileClass::Incidental {
-                    diff.not_read.insert(path.into_owned());
+                    diff.unread.by_strata.insert(path.into_owned());
                 }
             }
         }

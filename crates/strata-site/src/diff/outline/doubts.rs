@@ -117,14 +117,14 @@ impl SharedDoubt<'_> {
 /// Returns the cause of a change's doubt, or `None` if it has no doubt that can be shared.
 fn cause_of(change: &Change) -> Option<Cause<'_>> {
     // An error needs its own line, and the indirect doubts of a section are only counted.
-    if change.is_possible_failure() || change.doubt_source == DoubtSource::OtherDoubt {
+    if change.is_possible_failure() || change.doubt_details.source == DoubtSource::OtherDoubt {
         return None;
     }
     let reason = change.edit.doubt.as_deref()?;
-    Some(match change.missing_input {
+    Some(match change.doubt_details.missing_input {
         Some(MissingInput::Module(_)) => Cause::MissingModules,
         Some(MissingInput::Fact(_)) => Cause::UnknownFacts,
-        None if change.doubt_source == DoubtSource::OtherStack => Cause::OtherStacks,
+        None if change.doubt_details.source == DoubtSource::OtherStack => Cause::OtherStacks,
         None => Cause::Other(reason),
     })
 }
@@ -136,10 +136,10 @@ pub(super) fn explanation(changes: &[&Change]) -> String {
     let first = changes[0];
     let mut reason = first.edit.doubt.clone().unwrap_or_default();
     let have_one_reason = changes.iter().all(|change| change.edit.doubt == first.edit.doubt);
-    if first.doubt_source == DoubtSource::OtherStack && !have_one_reason {
+    if first.doubt_details.source == DoubtSource::OtherStack && !have_one_reason {
         return "each reads an output of another stack that may change".to_owned();
     }
-    let Some(first_input) = &first.missing_input else { return reason };
+    let Some(first_input) = &first.doubt_details.missing_input else { return reason };
     if !have_one_reason {
         reason = missing_inputs_in_words(first_input, changes);
     }
@@ -150,7 +150,9 @@ pub(super) fn explanation(changes: &[&Change]) -> String {
 fn missing_inputs_in_words(first_input: &MissingInput, changes: &[&Change]) -> String {
     let mut names = BTreeSet::new();
     for change in changes {
-        if let Some(MissingInput::Module(name) | MissingInput::Fact(name)) = &change.missing_input {
+        if let Some(MissingInput::Module(name) | MissingInput::Fact(name)) =
+            &change.doubt_details.missing_input
+        {
             names.insert(name.clone());
         }
     }

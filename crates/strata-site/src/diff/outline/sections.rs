@@ -150,7 +150,7 @@ impl<'d> SectionBuilder<'d> {
                 is_input_of_catalog || change.effect != Effect::Direct
             }
             // For a doubt in a stack, the question is whether the stack needs a plan.
-            Outlook::MayChange => self.diff.has_stacks,
+            Outlook::MayChange => self.diff.has_stacks(),
             Outlook::Breaks | Outlook::MayBreak | Outlook::NoEffect => false,
         }
     }
@@ -231,7 +231,7 @@ impl<'d> SectionBuilder<'d> {
         for doubt in std::mem::take(&mut self.doubts).into_list() {
             let hosts: Hosts<'_> = doubt.hosts.iter().copied().collect();
             // Stacks that change anyway need a plan, however the doubt turns out.
-            let all_need_plans = self.diff.has_stacks
+            let all_need_plans = self.diff.has_stacks()
                 && hosts.iter().all(|&host| self.host_outlooks[host as usize] == Outlook::Changes);
             let outlook = if all_need_plans { Outlook::Changes } else { Outlook::MayChange };
             self.section(SectionId { outlook, hosts }).doubts.push(doubt);

@@ -73,8 +73,8 @@ impl HostPair<'_> {
         let missing_input = self.missing_inputs().remove(&reason);
         let doubt = format!("this may {action}: {reason}");
         let change = self.push_doubt(doubt, None, self.locate(side, spot.span));
-        change.doubt_source = DoubtSource::BlindSpot;
-        change.missing_input = missing_input;
+        change.doubt_details.source = DoubtSource::BlindSpot;
+        change.doubt_details.missing_input = missing_input;
     }
 
     /// Adds a doubt for each key of a missing module that the host may use. Returns those keys.

@@ -98,7 +98,7 @@ impl HostPair<'_> {
             if let Some(doubt) = &change.edit.doubt
                 && let Some(input) = inputs.get(doubt)
             {
-                change.missing_input = Some(input.clone());
+                change.doubt_details.missing_input = Some(input.clone());
             }
         }
     }

@@ -190,7 +190,7 @@ impl HostPair<'_> {
         match trend {
             ErrorTrend::Starts => {
                 let is_regression = !is_of_unlisted_code(error, &self.catalogs.new.catalog);
-                self.add_likely_failure(error).is_regression = is_regression;
+                self.add_likely_failure(error).doubt_details.is_regression = is_regression;
             }
             ErrorTrend::Stops => {
                 self.add_error(trend, error);
@@ -227,7 +227,7 @@ impl HostPair<'_> {
                 // A failed lookup may have kept the old side from getting that far.
                 let risk =
                     if self.catalogs.old.has_failed_lookup { Risk::None } else { Risk::MayFail };
-                self.push_doubt(doubt, self.causes.only_key(), at).risk = risk;
+                self.push_doubt(doubt, self.causes.only_key(), at).doubt_details.risk = risk;
             }
         }
     }
@@ -258,7 +258,7 @@ impl HostPair<'_> {
         let may_break = !self.may_have_been_hidden(error);
         let change = self.add_error(ErrorTrend::Starts, error);
         if may_break {
-            change.risk = Risk::MayBreak;
+            change.doubt_details.risk = Risk::MayBreak;
         }
         change
     }
@@ -268,7 +268,7 @@ impl HostPair<'_> {
         let at = self.locate(trend.side(), span_of(error));
         let change = self.push_doubt(trend.doubt(error), self.causes.only_key(), at);
         if trend == ErrorTrend::Starts {
-            change.risk = Risk::MayFail;
+            change.doubt_details.risk = Risk::MayFail;
         }
         change
     }

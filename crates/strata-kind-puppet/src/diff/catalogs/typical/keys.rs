@@ -45,7 +45,7 @@ impl TypicalComparison<'_> {
                     let doubt =
                         format!("no typical host changes, but {reader} may use it on others");
                     let mut change = host_may_change(doubt, Some(key), SideLocation::NONE);
-                    change.doubt_source = DoubtSource::UntypicalHosts;
+                    change.doubt_details.source = DoubtSource::UntypicalHosts;
                     for host in &hosts {
                         if let Some(HostOutcome::Compared(compared)) = outcomes.get_mut(host)
                             && compared.is_only_example()

@@ -64,9 +64,9 @@ impl OldErrors {
             let only_lacks_data = names.all(|name| self.working_classes.contains(name));
             for change in changes {
                 if only_lacks_data {
-                    change.risk = Risk::None;
+                    change.doubt_details.risk = Risk::None;
                 } else if self.is_excused(change, is_named) {
-                    change.risk = change.risk.min(Risk::MayFail);
+                    change.doubt_details.risk = change.doubt_details.risk.min(Risk::MayFail);
                 }
             }
         }
@@ -79,7 +79,7 @@ impl OldErrors {
     pub(super) fn is_excused(&self, change: &Change, is_named: bool) -> bool {
         let Some(old) = self.find(change) else { return false };
         let holds_for_all = old.is_of_named_sample || old.only_lacks_module;
-        !change.is_regression && (holds_for_all || !is_named)
+        !change.doubt_details.is_regression && (holds_for_all || !is_named)
     }
 
     fn find(&self, change: &Change) -> Option<&OldError> {
