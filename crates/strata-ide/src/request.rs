@@ -10,6 +10,7 @@ use strata_kind_puppet::CodeIndex;
 use strata_kind_puppet::repository::PuppetSite;
 use strata_repository::real;
 use strata_site::AnyFleet;
+use strata_site::model::text::cut;
 use strata_workspace::Workspace;
 
 use crate::Place;
@@ -157,11 +158,4 @@ pub(crate) fn excerpt(code: &str) -> String {
         lines.push("  …".to_owned());
     }
     lines.join("\n")
-}
-
-pub(crate) fn cut(text: &str, columns: usize) -> String {
-    match text.char_indices().nth(columns) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
 }

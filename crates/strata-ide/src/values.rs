@@ -6,13 +6,14 @@ use std::path::Path;
 use crate::disclosure::{ShownRows, ShownValues};
 use strata_diagnostics::{count, one_line};
 use strata_files::path::PathExt as _;
+use strata_site::model::text::cut;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{AnyFleet, Fate, Location, Row, State};
 use strata_workspace::Workspace;
 
 use crate::Hint;
 use crate::kind::FileKind;
-use crate::request::{Request, cut, line_after};
+use crate::request::{Request, line_after};
 
 const MAX_NAMES: usize = 2;
 const VALUE_COLUMNS: usize = 48;

@@ -15,10 +15,8 @@ use strata_repository::{
     Planner, Sides, SiteDiff, SiteKind, literals, real,
 };
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_terraform::stacks::Checkout;
 
 use crate::diff::paths::is_terraform_or_terragrunt_file;
-use crate::fetched::CachedPackages;
 use crate::module::refuse_data_only;
 use crate::settings::stack_tables;
 use crate::stacks::{FoundStacks, StackSite};
@@ -154,9 +152,6 @@ impl StackSite {
         // The modules that were parsed before have their files among the sources of the site.
         let is_working_tree = Arc::ptr_eq(&reading.sources, site.sources());
         let modules = if is_working_tree { &self.parsed } else { &Arc::default() };
-        let mut checkout =
-            Checkout::new(&reading.files, &self.repository, modules, &reading.sources);
-        checkout.fetched = CachedPackages::of(self.cache.as_ref());
-        fleet::fleet_of(checkout, reading, hosts)
+        fleet::fleet_of(self.checkout(&reading.files, modules, &reading.sources), reading, hosts)
     }
 }

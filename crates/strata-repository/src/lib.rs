@@ -19,7 +19,7 @@ pub mod literals;
 pub mod lookup;
 mod open_site;
 mod options;
-pub mod overlay;
+mod overlay;
 mod repository;
 pub mod settings;
 mod watch;

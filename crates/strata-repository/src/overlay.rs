@@ -17,9 +17,6 @@ pub(crate) struct Overlay {
     changes_listings: bool,
 }
 
-/// Wraps some files so that `glob` is the default of the trait, which sees each directory through `list`.
-pub struct Listed<'f>(pub &'f dyn Files);
-
 impl Overlay {
     /// Replaces, adds or removes a file. Returns its real path.
     pub(crate) fn set(&mut self, path: &Path, bytes: Option<Vec<u8>>) -> PathBuf {
@@ -122,19 +119,5 @@ impl Files for Overlay {
             Some(added) => added.slashed().into_owned(),
             None => Disk::unconfined().identity(path),
         }
-    }
-}
-
-impl Files for Listed<'_> {
-    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
-        self.0.read(path, limit)
-    }
-
-    fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
-        self.0.list(directory, entries)
-    }
-
-    fn exists(&self, path: &str) -> bool {
-        self.0.exists(path)
     }
 }

@@ -11,7 +11,7 @@ use strata_hiera::Layer;
 use strata_hiera::index::{LOOKUP_OPTIONS, Section};
 use strata_kind_puppet::{Fleet, HostLevel};
 use strata_site::records::{self, SENSITIVE, list, record};
-use strata_site::{Error, HostId};
+use strata_site::{AnyFleet as _, Error, HostId};
 use strata_value::{Marks, Value};
 
 use crate::problem::Problem;

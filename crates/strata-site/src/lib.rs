@@ -23,6 +23,5 @@ pub use fleet::listing::Line;
 pub use fleet::{AnyFleet, Caveats};
 pub use model::{
     About, Ciphertext, DEFAULT_ENVIRONMENT, Doubt, Error, HostId, Location, ResourceGlob, Row,
-    Sample, Selection, State, host_label, host_name, host_noun, parallel, paths, records,
-    unknown_fact,
+    Sample, Selection, State, host_label, host_name, parallel, paths, records, unknown_fact,
 };

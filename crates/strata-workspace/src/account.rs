@@ -25,9 +25,9 @@ impl Sites {
         request: &DiffRequest<'_>,
     ) -> BTreeSet<String> {
         let mut lists: Vec<_> = others.iter().map(|it| it.diff.unread.by_strata.clone()).collect();
-        lists.extend(
-            review.diffs.iter_mut().map(|(_, it)| std::mem::take(&mut it.diff.unread.by_strata)),
-        );
+        for (_, shown) in &mut review.diffs {
+            lists.push(std::mem::take(&mut shown.diff.unread.by_strata));
+        }
         let mut not_read = lists.into_iter().reduce(|one, next| &one & &next).unwrap_or_default();
         let root = self.selected[0].repository().map_or_default(|found| found.root);
         self.settings.remove_ignored(&mut not_read, &root);

@@ -3,6 +3,7 @@
 pub(crate) use strata_diagnostics::{count, first_of};
 use strata_files::OldAndNew;
 use strata_site::diff::layout::shortened_pair;
+use strata_site::model::text::cut;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
 use strata_value::Value;
@@ -100,10 +101,7 @@ impl Brief<'_> {
     }
 
     pub(crate) fn cut(self, text: &str) -> String {
-        match text.char_indices().nth(value_width()).filter(|_| !self.is_verbose) {
-            Some((end, _)) => format!("{}…", &text[..end]),
-            None => text.to_owned(),
-        }
+        if self.is_verbose { text.to_owned() } else { cut(text, value_width()) }
     }
 }
 

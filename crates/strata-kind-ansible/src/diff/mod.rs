@@ -26,7 +26,7 @@ use strata_files::{OldAndNew, path};
 use strata_repository::DiffRequest;
 use strata_site::diff::change::edit_without_values;
 use strata_site::diff::hiding::moved_in_layers;
-use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::tally::Tally;
 use strata_site::diff::{
     Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
     groups_of_resources,
@@ -149,7 +149,8 @@ pub(crate) fn diff_pair(
     let mut found = comparison.compare();
     comparison.add_unknown_values(&mut found);
     keep_wanted(&mut found.changes, is_wanted);
-    let changes = tally_of([found.changes]).into_sorted().into_iter().map(|tallied| tallied.change);
+    let tally = Tally::of_hosts([found.changes]);
+    let changes = tally.into_sorted().into_iter().map(|tallied| tallied.change);
     Diff { about: ABOUT, ..Diff::of_changes(changes.collect()) }
 }
 
@@ -195,25 +196,14 @@ fn keep_wanted(changes: &mut Vec<Change>, is_wanted: WantedKeys<'_>) {
     });
 }
 
-/// Like [`tally_of`], but also joins the changes that differ only by the names of their hosts.
+/// Like [`Tally::of_hosts`], but also joins the changes that differ only by the names of their hosts.
 fn folded(of_hosts: impl IntoIterator<Item = Vec<Change>>, side: &Side<'_>) -> Tally {
-    fold::fold(tally_of(of_hosts), 2, |host| {
+    fold::fold(Tally::of_hosts(of_hosts), 2, |host| {
         let Some(position) = side.form.positions[host as usize] else { return Vec::new() };
         let name = &side.form.project.hosts()[position].limit;
         let short = name.split('.').next().unwrap_or(name);
         vec![("inventory_hostname", name.clone()), ("inventory_hostname_short", short.to_owned())]
     })
-}
-
-/// Joins the equal changes of different hosts. `of_hosts` has the changes of each host, in the order of their ids.
-fn tally_of(of_hosts: impl IntoIterator<Item = Vec<Change>>) -> Tally {
-    let mut tally = Tally::default();
-    for (host, of_host) in (0..).zip(of_hosts) {
-        for (position, change) in of_host.into_iter().enumerate() {
-            tally.merge(ChangeOfHosts::new(vec![host], change, position));
-        }
-    }
-    tally
 }
 
 /// Returns the change of something that has no value, such as a file or a role.

@@ -11,7 +11,7 @@ use strata_diagnostics::Diagnostics;
 use strata_files::{DiffSide, OldAndNew};
 use strata_manifest::Failure;
 use strata_site::diff::ledger::HostEvidence;
-use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::tally::Tally;
 use strata_site::diff::{Change, Edit, Gap, Group, Kind, Ledger, WHOLE_HOST, groups_of_resources};
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::LayerComparison;
@@ -81,9 +81,7 @@ pub(crate) fn compare_catalogs(
         let (outcome, changes) =
             compare_host(comparison, first_host, keys_by_host[first_host as usize]);
         let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
-        for (position, change) in changes.into_iter().enumerate() {
-            tally.merge(ChangeOfHosts::new(hosts.clone(), change, position));
-        }
+        tally.add_changes(hosts, changes);
         outcome
     });
     for (hosts, outcome) in same_catalog.iter().zip(&outcomes) {

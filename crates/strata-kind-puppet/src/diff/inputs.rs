@@ -11,6 +11,7 @@ use strata_site::model::HostId;
 use strata_value::{Key, Value};
 
 use super::unchanged::options_entry;
+use crate::hierarchy::variable_names;
 use crate::question::{Question, reads};
 
 /// The part of a question's inputs that one host reads.
@@ -38,9 +39,7 @@ impl<'q> HostInputs<'q> {
                     continue;
                 };
                 written.push(Some((definition.entry.key, &definition.entry.value)));
-                for variable in &definition.tokens.variables {
-                    variables.insert(variable.name.as_str());
-                }
+                variables.extend(variable_names(definition.tokens));
             }
             for &link in &key.options {
                 if reads(site, host, link) {

@@ -17,6 +17,7 @@ use strata_site::model::parallel;
 use strata_value::{Entry, Key, Value};
 
 use crate::Site;
+use crate::hierarchy::variable_names;
 use crate::keys::{IndexedKey, Link};
 use crate::question::Question;
 
@@ -133,9 +134,7 @@ fn number_signatures(sites: OldAndNew<&Site>) -> OldAndNew<Vec<u32>> {
 fn changed_variables(sites: OldAndNew<&Site>) -> HashSet<&str> {
     let mut used = BTreeSet::new();
     for file in sites.new.hierarchy.files_in_use() {
-        for variable in file.tokens.iter().flat_map(|tokens| &tokens.variables) {
-            used.insert(variable.name.as_str());
-        }
+        used.extend(file.tokens.iter().flat_map(variable_names));
     }
     let changed = parallel::map(&Vec::from_iter(used), |name| {
         differs_for_some_host(sites, name).then_some(*name)

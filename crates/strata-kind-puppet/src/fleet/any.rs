@@ -4,21 +4,20 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
-use strata_hiera::index::Level;
-use strata_hiera::{Explanation, Facts, LookupKey, Query, Terms};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_hiera::index::{Level, Section};
+use strata_hiera::{Explanation, Facts, LookupKey, Query, Scope as _, Terms};
 use strata_lookup::Dialect;
 use strata_site::fleet::asked::{Asked, Merging};
-use strata_site::fleet::listing::Contents;
 use strata_site::fleet::variable::Variable;
-use strata_site::model::{About, Error, HostId, Location};
+use strata_site::model::{About, Error, HostId, Location, State};
 use strata_site::secrets::PublishingFilter;
 use strata_site::test::catalog::TestedCatalogs;
 use strata_site::{
-    AnyFile, AnyFleet, Call, Caveats, DEFAULT_ENVIRONMENT, Fate, LevelName, LevelOfHost, Line,
-    Parameter, Place, Row,
+    AnyFile, AnyFleet, Call, Caveats, DEFAULT_ENVIRONMENT, LevelName, LevelOfHost, Parameter,
+    Place, Row,
 };
-use strata_value::{Origin, Value};
+use strata_value::{Key, Origin, Value};
 
 use super::{File, Fleet, HostLevel};
 use crate::missing_modules_warning;
@@ -71,7 +70,8 @@ impl AnyFleet for Fleet {
     }
 
     fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
-        self.keys_of(host)
+        let (part, local) = self.place(host);
+        part.site.keys_of(local)
     }
 
     fn is_secret(&self, key: &LookupKey) -> bool {
@@ -110,7 +110,15 @@ impl AnyFleet for Fleet {
     }
 
     fn failure(&self, host: HostId) -> Option<Arc<Error>> {
-        self.failure(host)
+        let (part, local) = self.place(host);
+        let mut own = part.site.hierarchy.failures.iter().filter(|failure| failure.has(local));
+        // A module, or a `default_hierarchy`, is searched only for some keys.
+        let failure =
+            own.find(|failure| !failure.layer.is_module() && failure.section == Section::Main)?;
+        match State::failed(&failure.errors, part.site.sources()) {
+            State::Failed(error) => Some(error),
+            _ => None,
+        }
     }
 
     fn levels(&self, host: HostId) -> Vec<LevelOfHost<'_>> {
@@ -132,11 +140,12 @@ impl AnyFleet for Fleet {
     }
 
     fn variable(&self, host: HostId, name: &str) -> Option<Value> {
-        self.variable(host, name)
+        self.scope_of(host).lookup(name)
     }
 
     fn files(&self) -> BTreeSet<&str> {
-        self.files()
+        let files = self.sites().flat_map(|site| &site.hierarchy.files);
+        files.map(|file| file.text.name()).collect()
     }
 
     fn file(&self, path: &str) -> Option<Box<dyn AnyFile + '_>> {
@@ -144,7 +153,11 @@ impl AnyFleet for Fleet {
     }
 
     fn definitions(&self, key: &str) -> Vec<Location> {
-        self.definitions(key)
+        let mut all = BTreeSet::new();
+        for site in self.sites() {
+            all.extend(site.definitions(&site.key(Key::new(key))).map(crate::keys::location_of));
+        }
+        all.into_iter().collect()
     }
 
     fn contents(&self) -> Option<&'static str> {
@@ -182,8 +195,9 @@ impl AnyFleet for Fleet {
         self.tree(0).dialect()
     }
 
+    /// For samples, the names come from their typical hosts.
     fn fact_names(&self, path: &[&str]) -> BTreeSet<&'static str> {
-        self.fact_names(path)
+        strata_site::model::select::fact_names(self.typical().unwrap_or(self).hosts(), path)
     }
 
     fn host_environment(&self, host: HostId) -> Option<&str> {
@@ -200,9 +214,11 @@ impl AnyFleet for Fleet {
         if !keys.is_empty() {
             missing_modules = missing_modules_warning(&self.missing_modules(keys));
         }
+        let files = self.sites().flat_map(|site| site.hierarchy.files_in_use());
+        let without_keys = files.filter(|file| !file.layer.is_module() && file.has_no_keys());
         Caveats {
             missing_modules,
-            files_without_keys: self.files_without_keys().collect(),
+            files_without_keys: without_keys.map(|file| file.text.name()).collect(),
             level_flags: self.unknown_level_flags(),
             is_of_module: self.is_of_module(),
         }
@@ -226,45 +242,7 @@ impl AnyFleet for Fleet {
     }
 }
 
-impl AnyFile for File<'_> {
-    fn path(&self) -> &str {
-        self.path()
-    }
-
-    fn level(&self) -> LevelName<'_> {
-        name_of(self.level())
-    }
-
-    fn readers(&self) -> Vec<HostId> {
-        self.readers()
-    }
-
-    fn messages(&self) -> Report {
-        self.messages()
-    }
-
-    fn keys(&self) -> Vec<(&'static str, usize)> {
-        self.keys().collect()
-    }
-
-    fn fate(&self, key: &str, _: usize) -> Fate {
-        self.fate(key)
-    }
-
-    fn listing(&self) -> Option<Vec<Line>> {
-        self.listing()
-    }
-
-    fn last_line(&self, line: usize) -> usize {
-        self.parsed().last_line(line)
-    }
-
-    fn contents(&self) -> Option<Contents<'_>> {
-        self.contents()
-    }
-}
-
-fn name_of(level: &Level) -> LevelName<'_> {
+pub(super) fn name_of(level: &Level) -> LevelName<'_> {
     LevelName {
         name: level.name(),
         layer: level.layer(),

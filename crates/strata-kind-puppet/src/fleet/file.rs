@@ -1,16 +1,15 @@
 //! One data file of a fleet: who reads it, and what it says.
 
-use std::collections::BTreeSet;
-
 use strata_diagnostics::Report;
 use strata_hiera::LookupKey;
 use strata_hiera::index::Level;
-use strata_site::Line;
 use strata_site::fleet::listing::{Contents, Parsed, RootValue};
+use strata_site::model::HostId;
 use strata_site::model::marks::hidden_if;
-use strata_site::model::{HostId, Location};
+use strata_site::{AnyFile, Fate, LevelName, Line};
 use strata_value::{Key, Value};
 
+use super::any::name_of;
 use super::{Fleet, Part};
 use crate::Site;
 use crate::data_file::{DataFile, FileId};
@@ -24,22 +23,7 @@ pub struct File<'f> {
 }
 
 impl Fleet {
-    /// Lists the data files that some level can name, whether or not a host reads them.
-    pub fn files(&self) -> BTreeSet<&str> {
-        let files = self.sites().flat_map(|site| &site.hierarchy.files);
-        files.map(|file| file.text.name()).collect()
-    }
-
-    /// Lists where a root key is written, in the files that some host reads.
-    pub fn definitions(&self, key: &str) -> Vec<Location> {
-        let mut all = BTreeSet::new();
-        for site in self.sites() {
-            all.extend(site.definitions(&site.key(Key::new(key))).map(crate::keys::location_of));
-        }
-        all.into_iter().collect()
-    }
-
-    /// Finds one of [`Self::files`], by its own path or by that of a link to it.
+    /// Finds a data file that some level can name, by its path or through a link.
     pub fn file(&self, path: &str) -> Option<File<'_>> {
         let mut copies = Vec::new();
         for part in &self.parts {
@@ -60,11 +44,6 @@ impl Fleet {
 }
 
 impl<'f> File<'f> {
-    /// The path, as in a [`Location`].
-    pub fn path(&self) -> &'f str {
-        self.data().text.name()
-    }
-
     /// The level that names the file.
     pub fn level(&self) -> &'f Level {
         let (part, id) = self.copies[0];
@@ -72,24 +51,6 @@ impl<'f> File<'f> {
         // Several levels can name a file. One through which a host reads it says more.
         let reading = sources(part, id).next().map(|source| source.level);
         &hierarchy.levels[reading.unwrap_or(hierarchy.named_by[id])]
-    }
-
-    /// Lists the hosts that read the file, in ascending order.
-    pub fn readers(&self) -> Vec<HostId> {
-        let mut hosts = Vec::new();
-        for &(part, id) in &self.copies {
-            for source in sources(part, id) {
-                hosts.extend(part.in_fleet(&source.hosts));
-            }
-        }
-        hosts.sort_unstable();
-        hosts.dedup();
-        hosts
-    }
-
-    /// Returns the errors and warnings of reading the file.
-    pub fn messages(&self) -> Report {
-        Report::new(self.data().diagnostics.clone(), self.site().sources())
     }
 
     /// Lists the root keys, each with its line.
@@ -109,26 +70,7 @@ impl<'f> File<'f> {
         Some(hidden_if(self.is_secret(key), &value))
     }
 
-    /// Returns the file's lines. A secret becomes `SENSITIVE`, and its other lines are left out.
-    ///
-    /// Comments are hidden if they are next to a secret, or look as if they had one.
-    pub fn listing(&self) -> Option<Vec<Line>> {
-        let contents = self.contents()?;
-        self.parsed().listing(&contents.values, |key| self.is_secret(key))
-    }
-
-    pub(super) fn contents(&self) -> Option<Contents<'f>> {
-        self.data().document()?;
-        let mut values = Vec::new();
-        for (name, line) in self.keys() {
-            if let Some(value) = self.written(name) {
-                values.push(RootValue { name, line, value });
-            }
-        }
-        Some(Contents { text: &self.data().text, values })
-    }
-
-    pub(super) fn parsed(&self) -> Parsed<'f> {
+    fn parsed(&self) -> Parsed<'f> {
         Parsed { text: &self.data().text, outline: self.data().outline() }
     }
 
@@ -146,6 +88,61 @@ impl<'f> File<'f> {
     fn data(&self) -> &'f DataFile {
         let (part, id) = self.copies[0];
         &part.site.hierarchy.files[id]
+    }
+}
+
+impl AnyFile for File<'_> {
+    fn path(&self) -> &str {
+        self.data().text.name()
+    }
+
+    fn level(&self) -> LevelName<'_> {
+        name_of(self.level())
+    }
+
+    fn readers(&self) -> Vec<HostId> {
+        let mut hosts = Vec::new();
+        for &(part, id) in &self.copies {
+            for source in sources(part, id) {
+                hosts.extend(part.in_fleet(&source.hosts));
+            }
+        }
+        hosts.sort_unstable();
+        hosts.dedup();
+        hosts
+    }
+
+    fn messages(&self) -> Report {
+        Report::new(self.data().diagnostics.clone(), self.site().sources())
+    }
+
+    fn keys(&self) -> Vec<(&'static str, usize)> {
+        self.keys().collect()
+    }
+
+    fn fate(&self, key: &str, _: usize) -> Fate {
+        self.fate(key)
+    }
+
+    /// Comments are hidden if they are next to a secret, or look as if they had one.
+    fn listing(&self) -> Option<Vec<Line>> {
+        let contents = self.contents()?;
+        self.parsed().listing(&contents.values, |key| self.is_secret(key))
+    }
+
+    fn last_line(&self, line: usize) -> usize {
+        self.parsed().last_line(line)
+    }
+
+    fn contents(&self) -> Option<Contents<'_>> {
+        self.data().document()?;
+        let mut values = Vec::new();
+        for (name, line) in self.keys() {
+            if let Some(value) = self.written(name) {
+                values.push(RootValue { name, line, value });
+            }
+        }
+        Some(Contents { text: &self.data().text, values })
     }
 }
 

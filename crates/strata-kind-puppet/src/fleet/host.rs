@@ -1,15 +1,14 @@
 //! One host of a fleet: its keys, its levels, and the reasons for a value.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
-use strata_hiera::index::{Level, Place, Section};
-use strata_hiera::{Explanation, LookupKey, Query, Scope as _};
+use strata_hiera::index::{Level, Place};
+use strata_hiera::{Explanation, LookupKey, Query};
 use strata_site::Parameter;
 use strata_site::fleet::asked::Asked as _;
 use strata_site::model::records::SENSITIVE;
-use strata_site::model::{Error, HostId, Location, State};
+use strata_site::model::{HostId, Location, State};
 use strata_site::secrets::content;
 use strata_value::{Origin, Value};
 
@@ -31,12 +30,6 @@ pub struct HostLevel<'f> {
 }
 
 impl Fleet {
-    /// Lists the root keys in the files that a host reads, in alphabetical order.
-    pub fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
-        let (part, local) = self.place(host);
-        part.site.keys_of(local)
-    }
-
     /// Looks up a key for one host, and returns the result with its locations.
     ///
     /// `merge` is that of a [`Query`]. Only an invalid `merge` is an error.
@@ -47,19 +40,6 @@ impl Fleet {
         merge: Option<&Value>,
     ) -> Result<(State, Vec<Location>), Diagnostics> {
         self.any().lookup(host, key, merge)
-    }
-
-    /// Returns the error of a broken file, if it makes all of a host's lookups fail.
-    pub fn failure(&self, host: HostId) -> Option<Arc<Error>> {
-        let (part, local) = self.place(host);
-        let mut own = part.site.hierarchy.failures.iter().filter(|failure| failure.has(local));
-        // A module, or a `default_hierarchy`, is searched only for some keys.
-        let failure =
-            own.find(|failure| !failure.layer.is_module() && failure.section == Section::Main)?;
-        match State::failed(&failure.errors, part.site.sources()) {
-            State::Failed(error) => Some(error),
-            _ => None,
-        }
     }
 
     /// Looks up a key that a token in the value of `outer` refers to.
@@ -154,11 +134,6 @@ impl Fleet {
         let mut seen = BTreeSet::new();
         names.retain(|name| seen.insert(*name));
         names
-    }
-
-    /// Returns the value of a variable, such as `facts.os.family`, for a host.
-    pub fn variable(&self, host: HostId, name: &str) -> Option<Value> {
-        self.scope_of(host).lookup(name)
     }
 
     /// Finds the class parameter of a root key in the Puppet code of a host.

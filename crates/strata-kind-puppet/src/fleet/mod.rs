@@ -183,13 +183,6 @@ impl Fleet {
         levels.flat_map(Level::paths).any(|(path, _)| path.contains("environment}"))
     }
 
-    /// Lists the data files that hosts read, but that hold a string or a list instead of keys.
-    pub fn files_without_keys(&self) -> impl Iterator<Item = &str> {
-        let files = self.sites().flat_map(|site| site.hierarchy.files_in_use());
-        let without_keys = files.filter(|file| !file.layer.is_module() && file.has_no_keys());
-        without_keys.map(|file| file.text.name())
-    }
-
     /// Lists the [missing modules](crate::missing_modules) that the values of some keys depend on.
     pub fn missing_modules<'k>(
         &self,

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use strata_diagnostics::Diagnostics;
 use strata_hiera::LookupKey;
 use strata_hiera::index::Reader;
+use strata_site::AnyFleet as _;
 use strata_site::model::marks::hidden_if;
 use strata_site::model::{Location, Row, State};
 use strata_value::{Key, Value};

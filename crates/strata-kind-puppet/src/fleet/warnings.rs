@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
-use strata_hiera::index::Level;
 use strata_hiera::{Kind, Scope as _, UnknownFact, code};
 use strata_site::model::hosts::{SET_VARIABLE, short_name};
 
@@ -43,12 +42,10 @@ impl Site {
     pub fn unfetched_facts(&self) -> Vec<Diagnostic> {
         // All hosts of one fetch have the same facts.
         let Some(host) = self.hosts.iter().next() else { return Vec::new() };
-        let of_levels = self.hierarchy.levels.iter().map(Level::tokens);
-        let of_files = self.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
         let unfetched = UnknownFact::not_fetched();
         let mut seen = BTreeSet::new();
         let mut warnings = Vec::new();
-        for used in of_levels.chain(of_files).flat_map(|tokens| &tokens.variables) {
+        for used in self.hierarchy.used_variables() {
             if seen.insert(short_name(&used.name)) && host.why_unreadable(&used.name) == unfetched {
                 let message = format!("`{}` is unknown: {}", used.name, unfetched.reason());
                 warnings.push(

@@ -145,6 +145,12 @@ impl Hierarchy {
         self.level_variables().chain(in_files.flat_map(|tokens| &tokens.variables))
     }
 
+    /// Like [`Self::all_variables`], but with the values of only the [files in use](Self::files_in_use).
+    pub(crate) fn used_variables(&self) -> impl Iterator<Item = &Use<String>> {
+        let in_files = self.files_in_use().flat_map(|file| file.tokens.iter());
+        self.level_variables().chain(in_files.flat_map(|tokens| &tokens.variables))
+    }
+
     /// The files that some host reads, or may read. Only these get findings.
     pub(crate) fn files_in_use(&self) -> impl Iterator<Item = &DataFile> {
         self.files.iter().filter(|file| file.is_read && file.reader.is_some())

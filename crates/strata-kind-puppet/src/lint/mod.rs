@@ -77,9 +77,8 @@ impl Site {
     /// For a file of code, or a data file that some level can name, it checks only what can have a finding
     /// there. Any other file, such as `hiera.yaml`, takes a whole run.
     pub fn lint_file(&self, path: &str, settings: &Settings) -> Vec<Diagnostic> {
-        if let Some(&file) = self.hierarchy.by_path.get(path) {
-            let name = self.hierarchy.files[file].text.name();
-            return self.lint_in(Focus::File(name), settings, None).findings;
+        if let Some(file) = self.hierarchy.file_at_path(path) {
+            return self.lint_in(Focus::File(file.text.name()), settings, None).findings;
         }
         if self.code.files.iter().any(|file| file.place.path == path) {
             return self.lint_in(Focus::File(path), settings, None).findings;

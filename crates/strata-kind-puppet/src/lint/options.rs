@@ -85,11 +85,10 @@ impl<'s> Matches<'s> {
 /// Whether a source whose keys are unknown may have one that a pattern matches.
 fn may_hide_match(site: &Site, source: SourceId, pattern: &OptionsEntry) -> bool {
     let hierarchy = &site.hierarchy;
-    let Some(file) = hierarchy.source(source).file else {
+    let Some(file) = hierarchy.file_of_source(source) else {
         return !hierarchy.level_of(source).layer().is_module();
     };
-    let words = &hierarchy.files[file].words;
-    words.is_empty() || words.iter().any(|word| pattern.matches(word))
+    file.words.is_empty() || file.words.iter().any(|word| pattern.matches(word))
 }
 
 fn unused(site: &Site, entry: &OptionsEntry, matches: &Matches<'_>) -> Diagnostic {

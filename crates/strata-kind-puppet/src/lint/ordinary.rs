@@ -51,8 +51,7 @@ impl Site {
         if !file.hides_values() {
             return true;
         }
-        let Some(&id) = self.hierarchy.by_path.get(file.name()) else { return false };
-        let data = &self.hierarchy.files[id];
+        let Some(data) = self.hierarchy.file_at_path(file.name()) else { return false };
         let Some((start, line)) = file.line_start(number).zip(file.line(number)) else {
             return false;
         };

@@ -10,6 +10,7 @@ use strata_site::lint::{Report, Rule};
 use super::{Focus, strings};
 use crate::Site;
 use crate::hierarchy::EXTENSIONS;
+use crate::hierarchy::variable_names;
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     let hierarchy = &site.hierarchy;
@@ -43,8 +44,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
 }
 
 fn for_no_host(level: &Level) -> Diagnostic {
-    let variables: BTreeSet<&str> =
-        level.tokens().variables.iter().map(|used| used.name.as_str()).collect();
+    let variables: BTreeSet<&str> = variable_names(level.tokens()).collect();
     let variables = Vec::from_iter(variables).join("`, `");
     Rule::UnreachableFile
         .finding("no host reads this file")

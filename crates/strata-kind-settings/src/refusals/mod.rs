@@ -16,8 +16,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean, one_line};
 use strata_files::OldAndNew;
 use strata_site::diff::tally::Tally;
 use strata_site::diff::{Edit, Kind, Ledger, WHOLE_HOST};
+use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::LayerComparison;
-use strata_site::layers::{Choice, Layer, LayeredFleet};
 use strata_site::lint::{Report, Rule, location};
 use strata_site::model::hosts::affected;
 use strata_site::model::source::span;
@@ -62,8 +62,8 @@ pub(crate) fn new_failures(comparison: &LayerComparison<'_>, ledger: &mut Ledger
     for host in fleets.new.all_hosts() {
         let Some(values) = comparison.values(host) else { continue };
         let mut errors = Diagnostics::new();
-        for layer in layers_of(fleets.new, host) {
-            let old = layers_of(fleets.old, host).find(|old| old.file == layer.file);
+        for layer in fleets.new.table.layers_of(host) {
+            let old = fleets.old.table.layers_of(host).find(|old| old.file == layer.file);
             if let Some(new) = &layer.source {
                 errors.extend(sops::new_sops_errors(old.and_then(|it| it.source.as_deref()), new));
             }
@@ -114,11 +114,6 @@ fn old_errors(
         }
     }
     errors
-}
-
-fn layers_of(fleet: &LayeredFleet, host: HostId) -> impl Iterator<Item = &Layer> {
-    let ids = fleet.table.choices[host as usize].iter().filter_map(Choice::layer);
-    ids.map(|id| &fleet.table.layers[id])
 }
 
 /// Reports the placeholders of Spring that the change breaks.

@@ -17,7 +17,6 @@ use strata_site::model::state::is_among;
 use strata_value::{Key, Map, Path, Value};
 
 use super::compiled_schema::{Compiled, locate, to_json};
-use super::layers_of;
 use crate::conventions::helm::values::{Subchart, path_of};
 use crate::conventions::{convention_of, helm};
 use crate::fleet::doubts_of;
@@ -214,7 +213,7 @@ impl Check<'_> {
         // A layer that has the key has deleted it with `null`.
         let mut place = span(parent.origin());
         let mut last_start = Span::NONE;
-        for layer in layers_of(self.fleet, self.host) {
+        for layer in self.fleet.table.layers_of(self.host) {
             if let Some(deleting) = path.get(&Value::map(layer.values.clone())) {
                 place = span(deleting.origin());
             }

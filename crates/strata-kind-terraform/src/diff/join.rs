@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use strata_site::diff::ledger::HostEvidence;
-use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::tally::Tally;
 use strata_site::diff::{Change, Diff, GroupCollector, HostKind, Ledger, groups_of_resources};
 use strata_site::model::HostId;
 
@@ -39,15 +39,13 @@ impl StackChanges {
 pub fn settle_stacks(mut ledger: Ledger<'_>, stacks: Vec<StackChanges>) -> Diff {
     let mut inputs = Tally::default();
     let mut planned = Tally::default();
-    for (host, stack) in (0 as HostId..).zip(stacks) {
+    for (host, mut stack) in (0 as HostId..).zip(stacks) {
         ledger.close_host_with(host, stack.evidence());
-        for (position, change) in stack.inputs.into_iter().enumerate() {
-            inputs.merge(ChangeOfHosts::new(vec![host], change, position));
-        }
-        for (position, mut change) in stack.planned.into_iter().enumerate() {
+        inputs.add_changes(&[host], stack.inputs);
+        for change in &mut stack.planned {
             change.edit.is_of_resource = true;
-            planned.merge(ChangeOfHosts::new(vec![host], change, position));
         }
+        planned.add_changes(&[host], stack.planned);
     }
     let groups = GroupCollector::default();
     groups.add(inputs);

@@ -50,9 +50,9 @@ impl NewHost {
             let names: Vec<_> = hosts.iter().map(host_name).collect();
             return self.copy_of(&hosts[position(like, &names)?], hosts, facts);
         }
-        let labels: Vec<_> = samples.iter().map(Sample::label).collect();
+        let labels: Vec<_> = samples.iter().map(|sample| sample.label.as_str()).collect();
         let model = &samples[position(like, &labels)?];
-        let name = self.name_beside(model.certname().unwrap_or_default());
+        let name = self.name_beside(model.certname.as_deref().unwrap_or_default());
         let keeps_node = self.name.is_none();
         Ok(model.clone().renamed(&name, keeps_node).with_facts(facts).host())
     }

@@ -2,7 +2,7 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics, ambiguous_name, did_you_mean, one_line};
 use strata_lookup::Facts;
-use strata_site::{Sample, Selection, host_name};
+use strata_site::{Selection, host_name};
 
 use super::site::SELECTION;
 use super::{has_host, host_names, is_fleet, is_one_host, only_host};
@@ -131,7 +131,7 @@ impl OpenSite {
             return Some(error.hint("`strata hosts` lists the names"));
         }
         let samples = self.kind.samples(self).unwrap_or_default();
-        let labels: Vec<_> = samples.iter().map(Sample::label).collect();
+        let labels: Vec<_> = samples.iter().map(|sample| sample.label.as_str()).collect();
         ambiguous_name(SELECTION, name, &labels).filter(|_| !self.options.has_overrides())
     }
 
@@ -159,7 +159,7 @@ impl OpenSite {
         known.extend(
             samples
                 .iter()
-                .map(Sample::label)
+                .map(|sample| sample.label.as_str())
                 .filter(|label| !label.contains(['=', ' ', ':']))
                 .map(String::from),
         );

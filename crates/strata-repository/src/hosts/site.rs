@@ -400,8 +400,8 @@ impl OpenSite {
 }
 
 pub fn sample_named<'s>(all: &'s [Sample], name: &str) -> Option<&'s Sample> {
-    let label = full_name(host_label(name), all.iter().map(Sample::label))?;
-    all.iter().find(|sample| sample.label() == label)
+    let label = full_name(host_label(name), all.iter().map(|sample| sample.label.as_str()))?;
+    all.iter().find(|sample| sample.label == label)
 }
 
 pub fn environment_of(host: &Facts) -> &str {

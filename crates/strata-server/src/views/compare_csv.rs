@@ -92,7 +92,7 @@ fn remarks_on(change: &Change, keeps_nothing: bool) -> Vec<String> {
             let words = name.replace('_', " ");
             remarks.push(value.as_str().map_or(words.clone(), |other| format!("{words} {other}")));
         }
-        None if !keeps_nothing && edit.is_of_resource() && edit.drops_resource() => {
+        None if !keeps_nothing && edit.is_of_resource && edit.drops_resource() => {
             remarks.push("no longer managed".to_owned());
         }
         None => {}

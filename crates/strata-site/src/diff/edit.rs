@@ -136,11 +136,6 @@ impl Edit {
         self.old.value().into_iter().chain(self.new.value()).chain(&self.declared.attributes)
     }
 
-    /// Whether the key is a resource rather than a root key.
-    pub const fn is_of_resource(&self) -> bool {
-        self.is_of_resource
-    }
-
     /// Whether a whole resource leaves a catalog or a bundle. That by itself removes nothing from a host.
     ///
     /// The caller must know that the key is not a root key of the data.

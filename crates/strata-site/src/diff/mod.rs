@@ -90,7 +90,6 @@ pub struct Diff {
     pub unknown: BTreeSet<String>,
     /// The other things that may change hosts, but were not compared.
     pub gaps: Gaps,
-    /// The changed files that are not read, and that are no gap either.
     pub unread: UnreadFiles,
     /// The changed data files whose names fit no level of the hierarchy. They may belong to another site.
     ///
@@ -134,7 +133,7 @@ pub enum HostKind {
     Stacks,
 }
 
-/// The changed files that have no part in the result of a [`Diff`].
+/// The changed files that no host reads, or that Strata has not read. Unlike a [`Gap`], they are not known to matter.
 #[derive(Debug, Default)]
 pub struct UnreadFiles {
     /// The data or code of this site that no host reads, by the names that the user knows.

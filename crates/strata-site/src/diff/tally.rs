@@ -69,6 +69,22 @@ impl ChangeOfHosts {
 }
 
 impl Tally {
+    /// Joins the equal changes of different hosts. `of_hosts` has the changes of each host, in the order of their ids.
+    pub fn of_hosts(of_hosts: impl IntoIterator<Item = Vec<Change>>) -> Self {
+        let mut tally = Self::default();
+        for (host, changes) in (0..).zip(of_hosts) {
+            tally.add_changes(&[host], changes);
+        }
+        tally
+    }
+
+    /// Adds the changes that some hosts share.
+    pub fn add_changes(&mut self, hosts: &[HostId], changes: Vec<Change>) {
+        for (position, change) in changes.into_iter().enumerate() {
+            self.merge(ChangeOfHosts::new(hosts.to_vec(), change, position));
+        }
+    }
+
     /// Adds the edits that some hosts share. `sources` locate the old and the new values.
     pub fn add(
         &mut self,

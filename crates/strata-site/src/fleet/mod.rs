@@ -20,7 +20,7 @@ use crate::diff::Diff;
 use crate::model::marks::has_leaf;
 use crate::model::spreadsheet::is_unknown;
 use crate::model::{
-    About, Cause, Doubt, Error, HostId, Location, Row, SecretInputs, State, host_name,
+    About, Cause, Doubt, Error, HostId, Location, Row, Sample, SecretInputs, State, host_name,
 };
 use crate::secrets::{PublishingFilter, place_of};
 use crate::test::catalog::TestedCatalogs;
@@ -211,7 +211,7 @@ impl dyn AnyFleet {
 
     /// What to call one of the hosts.
     pub fn noun(&self) -> &'static str {
-        if self.has_samples() { crate::model::host_noun(true, false) } else { self.plain_noun() }
+        if self.has_samples() { Sample::NOUN } else { self.plain_noun() }
     }
 
     /// Like `noun`, but a sample is simply a host.

@@ -4,7 +4,7 @@ use strata_diagnostics::Diagnostics;
 use strata_lookup::{Dialect, LookupKey};
 use strata_value::Value;
 
-use super::{Choice, Layer, LayeredFleet};
+use super::{Layer, LayeredFleet};
 use crate::model::HostId;
 use crate::model::marks::hidden_if;
 use crate::secrets::EncryptedKeys;
@@ -55,8 +55,7 @@ impl LayeredFleet {
         }
         for host in self.all_hosts() {
             let Err(errors) = self.result(host) else { continue };
-            let mut layers = self.table.choices[host as usize].iter().filter_map(Choice::layer);
-            if !layers.any(|layer| self.has_encrypted_key(&self.table.layers[layer])) {
+            if !self.table.layers_of(host).any(|layer| self.has_encrypted_key(layer)) {
                 continue;
             }
             let mut hidden = Diagnostics::new();

@@ -81,7 +81,7 @@ impl LayeredFleet {
     /// Reports on each level, highest first, and last on the variable's default.
     fn reports(&self, host: HostId, key: Key, is_deep: bool) -> Vec<LevelReport> {
         let choices = &self.table.choices[host as usize];
-        let layers = choices.iter().filter_map(Choice::layer).map(|id| &self.table.layers[id]);
+        let layers = self.table.layers_of(host);
         let is_merged =
             is_deep && layers.filter(|layer| layer.values.get(key).is_some()).count() > 1;
         let mut has_winner = false;

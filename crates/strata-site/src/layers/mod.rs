@@ -302,6 +302,11 @@ impl LayeredFleet {
 }
 
 impl Table {
+    /// Lists the layers that a host reads, lowest first.
+    pub fn layers_of(&self, host: HostId) -> impl Iterator<Item = &Layer> {
+        self.choices[host as usize].iter().filter_map(Choice::layer).map(|id| &self.layers[id])
+    }
+
     /// Returns a table without hosts or layers.
     pub fn new(rules: Rules, form: impl Form) -> Self {
         Self {

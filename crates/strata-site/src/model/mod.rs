@@ -32,5 +32,5 @@ pub use resource_glob::ResourceGlob;
 pub use row::Row;
 pub use sample::Sample;
 pub use secret_inputs::SecretInputs;
-pub use select::{DEFAULT_ENVIRONMENT, Selection, host_name, host_noun, unknown_fact};
+pub use select::{DEFAULT_ENVIRONMENT, Selection, host_name, unknown_fact};
 pub use state::{Error, Location, State};

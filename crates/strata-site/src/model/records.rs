@@ -298,7 +298,7 @@ pub fn summary(diff: &Diff, names: &[&str]) -> Vec<Field> {
 /// Returns `certain` for a group of resources, and `assumes` for one of typical hosts.
 pub fn certainty(group: &diff::Group) -> Vec<Field> {
     let mut fields = Vec::new();
-    if group.changes.iter().any(|change| change.edit.is_of_resource()) {
+    if group.changes.iter().any(|change| change.edit.is_of_resource) {
         fields.push(("certain", Value::bool(group.is_certain())));
     }
     // The first change says what the whole group assumes.

@@ -17,3 +17,11 @@ pub fn visible_line(line: &str) -> String {
     }
     visible
 }
+
+/// Keeps the first characters of a text, and adds `…` if it has more.
+pub fn cut(text: &str, max_characters: usize) -> String {
+    match text.char_indices().nth(max_characters) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}

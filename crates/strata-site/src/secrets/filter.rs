@@ -153,7 +153,7 @@ impl<'f> Filter<'f> {
         for password in content::url_passwords(&edit.key) {
             key = key.replace(password, SENSITIVE);
         }
-        let has_title = edit.is_of_resource() && key != diff::WHOLE_HOST;
+        let has_title = edit.is_of_resource && key != diff::WHOLE_HOST;
         if has_title && self.search.finds_in_name(&key) || secret_content::has_plain_secret(&key) {
             key = format!("{}[{SENSITIVE}]", key.split('[').next().unwrap_or_default());
         }
@@ -271,7 +271,7 @@ pub(super) fn place_of_edit(guesses: Option<&Secrets>, edit: &Edit, has_resource
     let is_value = ["var.", "local.", "output."].iter().any(|start| edit.key.starts_with(start));
     let place = if is_value {
         below_all(guesses, Place::default(), edit.key.splitn(2, '.').chain(steps))
-    } else if has_resources || edit.is_of_resource() {
+    } else if has_resources || edit.is_of_resource {
         below_all(guesses, of_resource(guesses, &edit.key), steps.into_iter())
     } else {
         below_all(guesses, Place::default(), [edit.key.as_str()].into_iter().chain(steps))

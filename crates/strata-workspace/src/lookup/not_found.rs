@@ -4,6 +4,7 @@ use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
 use strata_lookup::{Dialect, LookupKey, Outcome, Query, Segment, Terms};
 use strata_repository::lookup::{HostAnswers, LookupRequest};
 use strata_site::AnyFleet;
+use strata_site::model::text::cut;
 use strata_site::search::similar_key;
 use strata_value::Value;
 
@@ -168,8 +169,5 @@ fn short(code: &str) -> String {
     const MAX_CHARACTERS: usize = 80;
     let line = code.split_whitespace().collect::<Vec<_>>().join(" ");
     let line = one_line(if code.contains('\n') { &line } else { code });
-    match line.char_indices().nth(MAX_CHARACTERS) {
-        Some((end, _)) => format!("{}…", &line[..end]),
-        None => line,
-    }
+    cut(&line, MAX_CHARACTERS)
 }

@@ -13,7 +13,7 @@ use hashbrown::HashSet;
 use strata_files::OldAndNew;
 use strata_site::diff::hiding::SharedInputs;
 use strata_site::diff::ledger::{HostEvidence, ListedHosts};
-use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::tally::Tally;
 use strata_site::diff::{Differences, Gap, Ledger, Progress, groups_of_resources};
 use strata_site::model::{HostId, Location, parallel};
 
@@ -282,9 +282,7 @@ impl<'f> CatalogComparison<'f> {
                 }
                 _ => tally,
             };
-            for (position, change) in changes.into_iter().enumerate() {
-                tally.merge(ChangeOfHosts::new(vec![host.id], change, position));
-            }
+            tally.add_changes(&[host.id], changes);
             (host.id, outcome)
         });
 

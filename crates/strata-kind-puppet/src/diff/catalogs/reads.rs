@@ -88,10 +88,7 @@ pub(super) fn backend_suffixes(fleets: OldAndNew<&Fleet>) -> Vec<String> {
 /// Whether the hosts or the code set each variable of the levels and tokens.
 pub(super) fn has_all_variables(fleet: &Fleet) -> bool {
     for site in fleet.sites() {
-        let of_levels = site.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
-        let tokens = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
-        let of_data = tokens.flat_map(|token| &token.variables);
-        let names: BTreeSet<_> = of_levels.chain(of_data).map(|variable| &variable.name).collect();
+        let names: BTreeSet<_> = site.hierarchy.used_variables().map(|used| &used.name).collect();
         for name in names {
             // The second test may run the main manifest for each host.
             if !site.code.sets_variable(name) && site.hosts.may_get_later(name) {

@@ -20,6 +20,7 @@ use strata_site::diff::{Gap, is_document};
 
 use crate::code::{main_manifest_path, puppetfile};
 use crate::diff::gaps;
+use crate::hierarchy::variable_names;
 use crate::{Site, module_directories};
 
 /// One tree on one side of the comparison.
@@ -188,8 +189,7 @@ impl<'s> TreeSide<'s> {
         if level.reader().is_none() {
             return Some(gaps::LEVEL);
         }
-        for variable in &level.tokens().variables {
-            let name = &variable.name;
+        for name in variable_names(level.tokens()) {
             if self.site.hosts.may_get_later(name) || self.site.code.hides_fact(name) {
                 return Some(gaps::VARIABLE);
             }

@@ -94,10 +94,10 @@ impl Fleet {
         host: HostId,
         names: &BTreeSet<&'n str>,
     ) -> Vec<fold::Variable<'n>> {
-        let (part, host_in_part) = self.place(host);
+        let scope = self.scope_of(host);
         let mut strings = Vec::new();
         for name in names {
-            let value = part.site.hosts[host_in_part].lookup(name);
+            let value = scope.lookup(name);
             if let Some(text) = value.as_ref().and_then(Value::as_str) {
                 strings.push((*name, text.to_owned()));
             }

@@ -4,6 +4,7 @@
 
 use strata_files::OldAndNew;
 use strata_hiera::LookupKey;
+use strata_site::AnyFleet as _;
 use strata_site::diff::tally::Tally;
 use strata_site::diff::{Diff, DiffPaths, Differences, Gap, GroupCollector, Ledger};
 use strata_site::layers::diff::WantedKeys;

@@ -70,8 +70,8 @@ pub(super) fn check(site: &Site, fleets: OldAndNew<&Fleet>, report: &mut Report)
     let fleets = Fleet::typical_pair(fleets).unwrap_or(fleets);
     for fleet in fleets {
         fleet.prepare_catalogs();
-        for part in &fleet.parts {
-            part.site.code.read();
+        for site in fleet.sites() {
+            site.code.read();
         }
     }
     let hosts: Vec<_> = (0..fleets.old.hosts().len() as HostId).collect();
@@ -313,9 +313,8 @@ fn of_fact(base: &HostCatalog, fact: &str, effect: Effect) -> Impact {
 
 /// For a host that has Puppet 8 already, lists the legacy facts whose absence changes its catalog.
 pub(super) fn absent_facts(fleet: &Fleet, host: HostId, compiled: &HostCatalog) -> Vec<Impact> {
-    let (part, local) = fleet.place(host);
     let mut facts = legacy_facts_of(compiled);
-    facts.retain(|fact| part.site.hosts[local].lookup(fact).is_none());
+    facts.retain(|fact| fleet.scope_of(host).lookup(fact).is_none());
     if facts.is_empty() {
         return Vec::new();
     }
@@ -390,10 +389,7 @@ fn line_of(site: &Site, span: Span) -> Option<Location> {
 
 /// Lists the facts that the tokens of levels and of data read, each with its location.
 fn tokens(site: &Site) -> impl Iterator<Item = (&str, Span)> {
-    let of_levels = site.hierarchy.levels.iter().map(strata_hiera::index::Level::tokens);
-    let of_data = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
-    let variables = of_levels.chain(of_data).flat_map(|tokens| &tokens.variables);
-    variables.map(|variable| (fact_in(&variable.name), variable.span))
+    site.hierarchy.used_variables().map(|variable| (fact_in(&variable.name), variable.span))
 }
 
 /// Adds a note for each distinct effect, with its hosts.

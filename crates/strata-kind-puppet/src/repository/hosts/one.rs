@@ -45,8 +45,8 @@ impl PuppetSite<'_> {
         }
         if let Some(sample) = self.sample_named(name)? {
             // Without facts, the short name could be a host too.
-            if sample.label() != host_label(name) && !self.has_host_list() {
-                let (name, full) = (one_line(name), one_line(sample.label()));
+            if sample.label != host_label(name) && !self.has_host_list() {
+                let (name, full) = (one_line(name), one_line(&sample.label));
                 let message = format!("`{name}` stands for `{full}`, which the data names");
                 warnings.push(Diagnostic::info(NO_FACTS, message));
             }

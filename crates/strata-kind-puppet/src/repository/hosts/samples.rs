@@ -35,7 +35,7 @@ pub(crate) fn samples_of(
     } else {
         all = in_environment(None)?;
     }
-    all.sort_by_cached_key(|sample| natural_order(sample.label()));
+    all.sort_by_cached_key(|sample| natural_order(&sample.label));
     Ok(all)
 }
 
@@ -78,7 +78,7 @@ impl PuppetSite<'_> {
     /// Applies `--fact` to the samples from the names in the repository.
     fn samples_with_overrides(&self, samples: &[Sample]) -> Vec<Facts> {
         let name = self.options.select.name();
-        let has_sample = |name| samples.iter().any(|sample| sample.label() == host_label(name));
+        let has_sample = |name| samples.iter().any(|sample| sample.label == host_label(name));
         let is_for_new = self.options.like.is_some() || name.is_some_and(|name| !has_sample(name));
         let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
         // With `--fact role=db`, `role=web` would have a wrong name.

@@ -8,9 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_files::path::{PathExt as _, clean, is_absolute};
-use strata_files::{Contents, Disk, Entries, FileError, Files};
-
-use strata_repository::overlay::Listed;
+use strata_files::{Contents, Disk, Entries, FileError, Files, glob_by_listing};
 use strata_repository::real;
 
 struct Mounted {
@@ -141,7 +139,7 @@ impl Files for Mounted {
         let literal = pattern.split(['*', '?', '[', '{', '\\']).next().unwrap_or_default();
         let directory = literal.rfind('/').map_or(".", |at| &literal[..=at]);
         if self.table.find(directory).is_some() || self.table.below(directory).next().is_some() {
-            Listed(self).glob(pattern)
+            glob_by_listing(self, pattern)
         } else {
             self.files.glob(pattern)
         }

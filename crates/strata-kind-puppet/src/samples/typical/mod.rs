@@ -23,6 +23,7 @@ use std::sync::Arc;
 
 use strata_files::OldAndNew;
 use strata_hiera::{Facts, Scope as _};
+use strata_site::AnyFleet as _;
 pub use strata_site::model::Assumption;
 use strata_site::model::sample::facts_of_name;
 use strata_site::model::sample::known::{merged, steps, value_at, with_value};
@@ -89,11 +90,6 @@ impl Fleet {
     pub(crate) fn typical(&self) -> Option<&Self> {
         let make = || Box::new(self.of_typical_hosts(&typical_hosts(&[self])));
         self.has_twin().then(|| &**self.twin.get_or_init(make))
-    }
-
-    /// Lists the names in a map of facts, for completion. It asks only a few hosts, which for samples are typical ones.
-    pub fn fact_names(&self, path: &[&str]) -> BTreeSet<&'static str> {
-        strata_site::model::select::fact_names(self.typical().unwrap_or(self).hosts(), path)
     }
 
     /// Like [`Self::typical`], with the same hosts for two versions, unless a sample has other facts in each.

@@ -14,7 +14,7 @@ use crate::diff::subject::type_of;
 use crate::diff::{
     Certainty, Change, Diff, DoubtSource, Effect, Kind, Remainder, RemainderKind, Role, WHOLE_HOST,
 };
-use crate::model::{HostId, host_noun};
+use crate::model::{HostId, Sample};
 
 /// The number of lines that a reader is taken to see without scrolling.
 const FIRST_SCREEN: usize = 16;
@@ -174,7 +174,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
     let noun = if !diff.not_compiled.is_empty() {
         format!("compiled {}", diff.noun())
     } else if diff.has_samples() {
-        host_noun(true, false).to_owned()
+        Sample::NOUN.to_owned()
     } else {
         diff.noun().to_owned()
     };

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use super::adopt;
-use crate::layers::{Choice, LayeredFleet};
+use crate::layers::LayeredFleet;
 use crate::lint::{Report, location};
 use crate::model::hosts::{affected, by_columns};
 use crate::model::{HostId, parallel};
@@ -78,8 +78,7 @@ impl LayeredFleet {
         let mut messages = HostMessages::default();
         match (self.result(hosts[0]), check_resources) {
             (Err(errors), _) => {
-                let layers = self.table.choices[hosts[0] as usize].iter().filter_map(Choice::layer);
-                let written = layers.map(|layer| &self.table.layers[layer].values);
+                let written = self.table.layers_of(hosts[0]).map(|layer| &layer.values);
                 let marked =
                     written.map(|map| map.map_values(|_, entry| content::mark(&entry.value)));
                 // An error may quote a value, so the secrets of the hosts' layers are cut out of it.

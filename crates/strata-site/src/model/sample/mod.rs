@@ -51,6 +51,9 @@ pub fn facts_of_name(name: &str) -> Vec<(&'static str, &str)> {
 }
 
 impl Sample {
+    /// What to call a sample in messages.
+    pub(crate) const NOUN: &str = "sample host";
+
     /// Makes the sample of a host of which only the name is known.
     pub fn named(name: &str) -> Self {
         let mut sample = Self { label: name.to_owned(), ..Self::default() };
@@ -98,16 +101,6 @@ impl Sample {
         }
         self.environment = Some(name.to_owned());
         self
-    }
-
-    /// The name by which users choose it.
-    pub fn label(&self) -> &str {
-        &self.label
-    }
-
-    /// The name of its hosts, if it has one.
-    pub fn certname(&self) -> Option<&str> {
-        self.certname.as_deref()
     }
 
     /// Returns a host whose other variables are unknown.

@@ -302,14 +302,3 @@ fn compile_glob(name: &str) -> Result<GlobSet, Diagnostics> {
         Diagnostic::error(CODE, message).hint("use `*` for any characters").into()
     })
 }
-
-/// Says what to call a host in messages.
-pub const fn host_noun(are_samples: bool, are_stacks: bool) -> &'static str {
-    if are_samples {
-        "sample host"
-    } else if are_stacks {
-        "stack"
-    } else {
-        "host"
-    }
-}

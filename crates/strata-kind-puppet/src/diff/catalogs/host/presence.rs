@@ -102,7 +102,7 @@ impl HostPair<'_> {
     fn own_labels(&self, fleets: OldAndNew<&Fleet>, side: DiffSide) -> &HashSet<String> {
         self.comparison.own_samples[side].get_or_init(|| {
             let trees: Vec<_> = fleets[side].trees().map(strata_hiera::Tree::twin).collect();
-            samples::of_trees(&trees).iter().map(|sample| sample.label().to_owned()).collect()
+            samples::of_trees(&trees).into_iter().map(|sample| sample.label).collect()
         })
     }
 }

@@ -8,7 +8,7 @@ use strata_hiera::value::{Key, Map, json};
 use strata_hiera::{Facts, LookupKey, Outcome, Query, Value};
 use strata_kind_puppet::Fleet;
 use strata_site::diff::{Change, Diff, Kind};
-use strata_site::{AnyFleet, HostId, State};
+use strata_site::{AnyFile as _, AnyFleet, HostId, State};
 
 use super::case::{Case, FILES, HIERA, KEYS};
 

@@ -7,6 +7,7 @@ use strata_hiera::files::Memory;
 use strata_hiera::{Dialect, Facts, LookupKey, Scope as _, Tree};
 use strata_kind_puppet::catalog::main_manifest;
 use strata_kind_puppet::{Fleet, samples};
+use strata_site::AnyFleet as _;
 use strata_site::diff::{Diff, Edit, Group, Kind, Ledger, Verdict};
 use strata_site::{HostId, Sample};
 

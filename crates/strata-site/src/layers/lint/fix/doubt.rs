@@ -32,10 +32,9 @@ impl<'f> Doubts<'f> {
     pub(super) fn new(lint: &'f LayerLint<'f>) -> Self {
         let fleet = lint.fleet;
         let table = &fleet.table;
-        let unresolved_host = fleet.all_hosts().into_iter().find(|host| {
-            let choices = &table.choices[*host as usize];
-            fleet.result(*host).is_err() && choices.iter().all(|choice| choice.layer().is_none())
-        });
+        let is_unresolved =
+            |host| fleet.result(host).is_err() && table.layers_of(host).next().is_none();
+        let unresolved_host = fleet.all_hosts().into_iter().find(|host| is_unresolved(*host));
         let mut layers = table.layers.iter().zip(&fleet.readers);
         let unread =
             layers.find(|(layer, readers)| readers.is_empty() && lint.unread(layer).is_some());
