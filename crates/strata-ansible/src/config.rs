@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_files::{Files, path};
 
 use crate::given::Given;
-use crate::store::{Store, Text};
+use crate::store::{IniFile, Store, Text};
 
 const CODE: &str = "ansible-config";
 
@@ -71,19 +71,12 @@ pub fn password_files(files: Arc<dyn Files>, directory: &str) -> Vec<String> {
 impl Config {
     pub(crate) fn read(store: &Store, directory: &str) -> Result<Self, Diagnostics> {
         let path = path::join(directory, "ansible.cfg");
-        let Some(Text::Plain { source, has_byte_order_mark }) = store.text(&path)? else {
+        let Some(Text::Plain(text)) = store.text(&path)? else {
             // The settings of a run are elsewhere then, and a file for a plug-in is there to be read.
             return Ok(Self { injects_facts: true, enables_constructed: true, ..Self::default() });
         };
-        if has_byte_order_mark {
-            let hint = "save the file as UTF-8 without one";
-            return Err(error(
-                source.span(0..0),
-                "Ansible cannot read a byte order mark here",
-                hint,
-            ));
-        }
-        let settings = Settings::parse(&source)?;
+        text.check_encoding(IniFile::Config, CODE)?;
+        let settings = Settings::parse(&text.source)?;
         let paths = |key, separator| settings.paths(key, separator, directory);
         let plugins = ["filter_plugins", "test_plugins", "lookup_plugins", "vars_plugins"];
         let modules = ["library", "module_utils", "action_plugins", "connection_plugins"];

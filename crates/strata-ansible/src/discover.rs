@@ -1,6 +1,5 @@
 //! Finds the playbooks and the inventories that nothing names.
 
-use strata_diagnostics::without_bom;
 use strata_files::limits::MAX_FILE_BYTES;
 use strata_files::{Entries, Files, path};
 
@@ -144,7 +143,7 @@ impl<'s> Candidates<'s> {
 /// Reads a file without registering it. A file that is too large for configuration has no text.
 pub(crate) fn text_of(store: &Store, file: &str) -> Option<String> {
     let contents = store.files.read(file, MAX_FILE_BYTES).ok()??;
-    Some(without_bom(&String::from_utf8_lossy(&contents)).to_owned())
+    Some(strata_codec::decode_lossy(&contents).into_owned())
 }
 
 /// Lists the files at and below a directory, in a fixed order.

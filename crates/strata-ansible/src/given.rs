@@ -83,7 +83,7 @@ impl Layers {
             source.hide_values();
             let value = match self.store.decrypted(text, &source) {
                 Some(value) => value?,
-                None => store::parse(&source, false, &mut Diagnostics::new())?,
+                None => store::parse(&source, &mut Diagnostics::new())?,
             };
             let Some(variables) = variables_in(&value) else {
                 let error = Diagnostic::error("usage", "the extra variables must be a map");

@@ -1,11 +1,11 @@
 //! Reads each file of a repository once.
 
 mod data;
+mod text;
 
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_codec::Limits;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{Entries, FileError, Files, path};
 use strata_value::{Origin, Value};
@@ -14,6 +14,7 @@ use crate::cache::Cache;
 use crate::given::Given;
 use crate::vault::with_all_secret;
 pub(crate) use data::{loses_digits, parse, tagged};
+pub(crate) use text::{IniFile, Text};
 
 /// The endings of a file of variables, in the order in which Ansible tries them.
 pub(crate) const EXTENSIONS: [&str; 4] = ["", ".yml", ".yaml", ".json"];
@@ -54,17 +55,6 @@ pub(crate) enum Content {
     Broken(Diagnostics),
 }
 
-/// A file of any format.
-#[derive(Clone)]
-pub(crate) enum Text {
-    /// The source lacks the byte order mark.
-    Plain {
-        source: Arc<SourceFile>,
-        has_byte_order_mark: bool,
-    },
-    Encrypted,
-}
-
 /// The names in a directory, if there is one.
 type Listing = Result<Option<Arc<[String]>>, FileError>;
 
@@ -92,9 +82,9 @@ impl Store {
         let mut warnings = Diagnostics::new();
         let (source, content) = match self.text(path).transpose()? {
             Ok(Text::Encrypted) => (None, self.content_of_encrypted(path)),
-            Ok(Text::Plain { source, has_byte_order_mark }) => {
-                let value = parse(&source, has_byte_order_mark, &mut warnings);
-                (Some(source), value.map_or_else(Content::Broken, Content::Plain))
+            Ok(Text::Plain(text)) => {
+                let value = text.parse(&mut warnings);
+                (Some(text.source), value.map_or_else(Content::Broken, Content::Plain))
             }
             Err(errors) => (None, Content::Broken(errors)),
         };
@@ -121,7 +111,7 @@ impl Store {
     ) -> Option<Result<Value, Diagnostics>> {
         let plaintext = self.given.vault.as_ref()?.decrypt(text)?;
         let file = SourceFile::without_place("", plaintext.as_str().into());
-        Some(match parse(&file, false, &mut Diagnostics::new()) {
+        Some(match parse(&file, &mut Diagnostics::new()) {
             Ok(value) if value.is_null() => Ok(Value::NULL),
             Ok(value) => Ok(with_all_secret(&value, Origin::at(place.base()))),
             Err(_) => {
@@ -134,38 +124,7 @@ impl Store {
 
     /// Returns `None` if there is no such file.
     pub(crate) fn text(&self, path: &str) -> Result<Option<Text>, Diagnostics> {
-        self.texts.get_or_make(path, || self.read_text(path))
-    }
-
-    fn read_text(&self, path: &str) -> Result<Option<Text>, Diagnostics> {
-        let name = self.files.display(path);
-        let bytes = match self.files.read(path, Limits::BYTES as u64) {
-            Ok(Some(bytes)) => bytes,
-            Ok(None) => return Ok(None),
-            Err(error) => {
-                let code = if error.too_large { "limit-bytes" } else { "io" };
-                let mut found = Diagnostic::error(code, format!("cannot read `{name}`: {error}"));
-                found.hint = error.hint;
-                return Err(found.into());
-            }
-        };
-        let unmarked = bytes.strip_prefix("\u{feff}".as_bytes());
-        let content = unmarked.unwrap_or(&bytes);
-        if content.starts_with(b"$ANSIBLE_VAULT")
-            || content.starts_with(b"\0GITCRYPT")
-            || data::is_sops(content)
-        {
-            return Ok(Some(Text::Encrypted));
-        }
-        let has_byte_order_mark = unmarked.is_some();
-        let text = strata_codec::decode(&name, bytes.into_vec())?;
-        let source = if self.files.is_secret(path) {
-            self.sources.add_private(name, text)
-        } else {
-            self.sources.add(name, text)
-        };
-        source.hide_values();
-        Ok(Some(Text::Plain { source, has_byte_order_mark }))
+        self.texts.get_or_make(path, || Text::read(self, path))
     }
 
     /// Lists the files that Ansible reads for a name in a directory such as `group_vars`, weakest first.

@@ -1,10 +1,18 @@
-//! UTF-8 decoding with helpful errors.
+//! Turns the bytes of a file into text.
+//!
+//! Editors of Windows start a file with a byte order mark. It ends here, so that no parser has to skip it.
+//! Only [`as_text`] keeps it.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
 
-const UTF8_BOM: &[u8] = &[0xEF, 0xBB, 0xBF];
+/// Returns the offset at which the text of a file starts: after the byte order mark, if it has one.
+pub fn text_start(bytes: &[u8]) -> usize {
+    const MARK: &[u8] = b"\xEF\xBB\xBF";
+    if bytes.starts_with(MARK) { MARK.len() } else { 0 }
+}
 
 /// Decodes a file as UTF-8, dropping a leading byte order mark.
 ///
@@ -15,13 +23,21 @@ pub fn decode(name: &str, mut bytes: Vec<u8>) -> Result<Arc<str>, Diagnostic> {
     if is_utf16(&bytes) {
         return Err(utf16(name));
     }
-    if bytes.starts_with(UTF8_BOM) {
-        bytes.drain(..UTF8_BOM.len());
-    }
+    bytes.drain(..text_start(&bytes));
     match String::from_utf8(bytes) {
         Ok(text) => Ok(text.into()),
         Err(error) => Err(not_utf8(name, error.as_bytes(), error.utf8_error().valid_up_to())),
     }
+}
+
+/// Like [`decode`], but borrows the text, and returns `None` instead of an error.
+pub fn decode_borrowed(bytes: &[u8]) -> Option<&str> {
+    str::from_utf8(&bytes[text_start(bytes)..]).ok()
+}
+
+/// Like [`decode`], but replaces the bytes that are not UTF-8 with U+FFFD.
+pub fn decode_lossy(bytes: &[u8]) -> Cow<'_, str> {
+    String::from_utf8_lossy(&bytes[text_start(bytes)..])
 }
 
 /// Like [`decode`], but keeps the byte order mark for callers that write the file back.
@@ -69,6 +85,8 @@ mod tests {
     fn a_byte_order_mark_is_dropped_unless_it_is_kept() {
         let bytes = b"\xEF\xBB\xBFk: v";
         assert_eq!(&*decode("a", bytes.to_vec()).expect("UTF-8"), "k: v");
+        assert_eq!(decode_borrowed(bytes), Some("k: v"));
+        assert_eq!(decode_lossy(b"\xEF\xBB\xBFk\xFF"), "k\u{fffd}");
         assert_eq!(as_text("a", bytes), Ok("\u{feff}k: v"));
     }
 

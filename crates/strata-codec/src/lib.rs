@@ -19,7 +19,7 @@ mod source;
 pub mod yaml;
 
 pub use comments::{Comment, Comments};
-pub use decode::{as_text, decode};
+pub use decode::{as_text, decode, decode_borrowed, decode_lossy, text_start};
 pub use document::Document;
 pub use limits::Limits;
 pub use strata_diagnostics::messages::DATA as PAGES;

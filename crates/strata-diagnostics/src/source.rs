@@ -272,6 +272,16 @@ impl SourceFile {
         &self.text
     }
 
+    /// Returns the text after the byte order mark, for a file that was read with it.
+    pub fn content(&self) -> &str {
+        without_bom(&self.text)
+    }
+
+    /// Returns the offset of the [content](Self::content) in the text.
+    pub fn content_start(&self) -> usize {
+        self.text.len() - self.content().len()
+    }
+
     /// Returns the address of the first byte, or 0 if the file has no addresses.
     pub fn base(&self) -> u32 {
         self.base
@@ -314,11 +324,7 @@ impl SourceFile {
 
     /// Rounds an offset down to a character boundary.
     fn boundary(&self, offset: u32) -> usize {
-        let mut end = (offset as usize).min(self.text.len());
-        while !self.text.is_char_boundary(end) {
-            end -= 1;
-        }
-        end
+        self.text.floor_char_boundary(offset as usize)
     }
 
     /// Returns the number of the last line.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use encoding_rs::UTF_8;
+use encoding_rs::{Encoding, UTF_8};
 use strata_codec::yaml::Flavor;
 use strata_codec::{Document, Limits, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, Span, count};
@@ -48,6 +48,11 @@ impl Utf16 {
         }
         Ok(strata_codec::decode(name, bytes)?)
     }
+}
+
+/// Spring reads properties as Latin-1. It would take UTF-16 for that too, and find none of its keys.
+pub(super) fn is_latin_1_text(bytes: &[u8]) -> bool {
+    str::from_utf8(bytes).is_err() && Encoding::for_bom(bytes).is_none()
 }
 
 pub(super) fn text(

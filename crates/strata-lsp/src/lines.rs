@@ -51,10 +51,7 @@ impl<'t> Lines<'t> {
     }
 
     pub(crate) fn position(&self, offset: usize) -> Position {
-        let mut index = offset + self.skipped;
-        while !self.text.is_char_boundary(index) {
-            index = self.text.len().min(index - 1);
-        }
+        let index = self.text.floor_char_boundary(offset + self.skipped);
         let line = self.starts.partition_point(|start| *start <= index) - 1;
         let before = self.text[self.starts[line]..index].trim_end_matches('\r');
         Position { line: line as u32, character: before.encode_utf16().count() as u32 }

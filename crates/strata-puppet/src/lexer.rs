@@ -4,6 +4,8 @@ mod recovery;
 mod strings;
 mod template;
 
+use strata_diagnostics::without_bom;
+
 use crate::Language;
 use crate::error::{Error, Result};
 use crate::tree::{Expr, Kind};
@@ -15,7 +17,7 @@ pub(crate) fn tokenize(text: &str, language: Language) -> Result<Vec<Expr<'_>>> 
         return Err(Error::new(0..3, "Puppet rejects files that start with a byte order mark")
             .hint("save the file as UTF-8 without a BOM"));
     }
-    let mut lexer = Lexer { text, is_plan: language == Language::Plan, ..Lexer::default() };
+    let mut lexer = Lexer::new(text, language);
     // Real code has about one token in 15 bytes. Growing the list would copy it several times.
     lexer.tokens.reserve(text.len() / 8);
     if language == Language::Epp {
@@ -49,6 +51,11 @@ struct Lexer<'a> {
 }
 
 impl<'a> Lexer<'a> {
+    fn new(text: &'a str, language: Language) -> Self {
+        let at = text.len() - without_bom(text).len();
+        Self { text, at, is_plan: language == Language::Plan, ..Self::default() }
+    }
+
     fn rest(&self) -> &'a str {
         &self.text[self.at..]
     }

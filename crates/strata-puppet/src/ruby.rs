@@ -33,6 +33,11 @@ pub(crate) fn parse(path: &str, text: &str, language: Language, start: Origin) -
     parsed.map(Arc::new)
 }
 
+/// Returns the offset in `text` from which the spans of its program count.
+pub(crate) fn start_of(program: &Program, text: &str) -> usize {
+    text.len() - program.text.len()
+}
+
 /// Parses a text that is in no file.
 pub(crate) fn parse_text(text: &str, language: Language) -> Parsed {
     parse("", text, language, Origin::NONE)

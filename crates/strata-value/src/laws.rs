@@ -96,7 +96,7 @@ proptest! {
 
     #[test]
     fn the_reader_never_panics(text in any::<String>(), json in "[\\[\\]{}\",:0-9eE.+tfn\\\\u/* -]{0,24}") {
-        for reader in [json::Reader::default(), json::Reader::default().lenient().with_base(7)] {
+        for reader in [json::Reader::default(), json::Reader::default().with_base(7)] {
             for text in [&text, &json] {
                 if let Err(error) = reader.read(text) {
                     prop_assert!(error.offset <= text.len());

@@ -63,7 +63,7 @@ impl ReadData {
 
 /// Finds the first words of the root keys of a file, in any format. Returns `None` if it may have any key.
 fn root_words(bytes: &[u8]) -> Option<BTreeSet<String>> {
-    let text = strata_diagnostics::without_bom(std::str::from_utf8(bytes).ok()?).trim_start();
+    let text = strata_codec::decode_borrowed(bytes)?.trim_start();
     if text.is_empty() || text.starts_with('<') {
         return Some(BTreeSet::new());
     }

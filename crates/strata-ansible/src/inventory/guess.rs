@@ -1,6 +1,5 @@
 //! Tells inventories from other files by their text.
 
-use strata_diagnostics::without_bom;
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_value::Value;
 
@@ -9,7 +8,6 @@ use crate::store;
 
 /// Whether a text is an INI inventory with hosts, or a YAML inventory with hosts or children.
 pub(crate) fn looks_like_inventory(text: &str) -> bool {
-    let text = without_bom(text);
     let lines = Lines::count(text);
     if lines.hosts > lines.others && (lines.is_certain || lines.headers > 0 && lines.settings == 0)
     {
@@ -19,7 +17,7 @@ pub(crate) fn looks_like_inventory(text: &str) -> bool {
         return false;
     }
     let file = SourceFile::without_place("", text.into());
-    let Ok(root) = store::parse(&file, false, &mut Diagnostics::new()) else { return false };
+    let Ok(root) = store::parse(&file, &mut Diagnostics::new()) else { return false };
     let Some(groups) = root.as_map() else { return false };
     is_map_of(&root, is_group) && groups.iter().any(|group| has_members(&group.value))
 }
@@ -32,7 +30,7 @@ pub(crate) fn looks_like_broken_inventory(text: &str) -> bool {
     // A template of an inventory has statements.
     text.lines().any(has_members)
         && !text.contains("{%")
-        && store::parse(&file, false, &mut Diagnostics::new()).is_err()
+        && store::parse(&file, &mut Diagnostics::new()).is_err()
 }
 
 fn is_map_of(value: &Value, fits: fn(&Value) -> bool) -> bool {

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use fancy_regex::Regex;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path;
 use strata_value::{Map, Origin};
 
 use super::{CODE, Inventory, constructed, error, guess, ini, yaml};
 use crate::config::Config;
 use crate::jinja::Templates;
-use crate::store::{self, EXTENSIONS, Store, Text};
+use crate::store::{self, EXTENSIONS, IniFile, Store, Text};
 
 /// The endings of the names that a folder skips by default.
 const IGNORED_ENDINGS: &str = ".pyc .pyo .swp .bak ~ .rpm .md .txt .rst .orig .cfg .retry";
@@ -76,18 +76,17 @@ impl Reader<'_> {
         };
         inventory.files.push(path.to_owned());
         let extension = store::extension(path);
-        let (source, has_byte_order_mark) = match text {
-            Text::Plain { source, has_byte_order_mark }
-                if !source.text().starts_with("#!") && extension != ".toml" =>
-            {
-                (source, has_byte_order_mark)
+        let text = match text {
+            Text::Plain(text) if !text.source.text().starts_with("#!") && extension != ".toml" => {
+                text
             }
             _ => {
                 inventory.unread.push(path.to_owned());
                 return Ok(());
             }
         };
-        let start = start_of(&source);
+        let source = &text.source;
+        let start = Origin::at(source.base());
         let mut yaml_errors = None;
         let mut is_other_yaml = false;
         let is_meant = guess::starts_like_yaml(source.text());
@@ -95,7 +94,7 @@ impl Reader<'_> {
         if EXTENSIONS.contains(&extension) || is_of_plugin && source.text().contains("constructed")
         {
             let mut warnings = Diagnostics::new();
-            match store::parse(&source, has_byte_order_mark, &mut warnings) {
+            match text.parse(&mut warnings) {
                 Ok(root) if root.is_null() => return Ok(()),
                 Ok(root) => {
                     if let Some(root) = root.as_map() {
@@ -119,11 +118,10 @@ impl Reader<'_> {
                 Err(_) => {}
             }
         }
-        if has_byte_order_mark && yaml_errors.is_none() {
-            let message = "Ansible cannot read an INI inventory with a byte order mark";
-            return Err(error(start, message, "save the file as UTF-8 without one"));
+        if yaml_errors.is_none() {
+            text.check_encoding(IniFile::Inventory, CODE)?;
         }
-        let Err(errors) = ini::read(&source, Arc::from(path), inventory) else { return Ok(()) };
+        let Err(errors) = ini::read(source, Arc::from(path), inventory) else { return Ok(()) };
         let is_other = is_other_yaml
             || is_meant && !EXTENSIONS.contains(&extension)
             || !is_meant && guess::is_plainly_other(source.text());
@@ -147,8 +145,4 @@ impl Reader<'_> {
         }
         Ok(())
     }
-}
-
-fn start_of(source: &SourceFile) -> Origin {
-    Origin::at(source.base())
 }

@@ -8,16 +8,10 @@ use strata_value::{Capsule, CapsuleData, Kind, Value};
 use super::extension;
 use crate::tagged::{UNSAFE, VAULT};
 
-pub(crate) fn parse(
-    source: &SourceFile,
-    has_byte_order_mark: bool,
-    warnings: &mut Diagnostics,
-) -> Result<Value, Diagnostics> {
-    let limits = Limits::default();
+pub(crate) fn parse(source: &SourceFile, warnings: &mut Diagnostics) -> Result<Value, Diagnostics> {
     let mut json_errors = None;
-    // Python's reader of JSON rejects a byte order mark.
-    if !has_byte_order_mark && source.text().trim_start().starts_with(['{', '[']) {
-        match json::read(source, json::Mode::Strict, &limits) {
+    if source.text().trim_start().starts_with(['{', '[']) {
+        match json::read(source, json::Mode::Strict, &Limits::default()) {
             Ok(document) => {
                 warnings.extend(document.warnings);
                 return Ok(with_tags(&document.value));
@@ -26,8 +20,14 @@ pub(crate) fn parse(
             Err(_) => {}
         }
     }
-    let document = yaml::read(source, Flavor::PyYaml, &limits);
-    let document = document.map_err(|errors| json_errors.unwrap_or(errors))?;
+    parse_yaml(source, warnings).map_err(|errors| json_errors.unwrap_or(errors))
+}
+
+pub(super) fn parse_yaml(
+    source: &SourceFile,
+    warnings: &mut Diagnostics,
+) -> Result<Value, Diagnostics> {
+    let document = yaml::read(source, Flavor::PyYaml, &Limits::default())?;
     warnings.extend(document.warnings);
     find_surprises(&document.value, source, &mut 0, warnings);
     Ok(document.value)

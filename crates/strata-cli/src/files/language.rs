@@ -5,7 +5,6 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use strata_diagnostics::without_bom;
 use strata_edit::format::EXTENSIONS as HCL;
 
 use crate::input::Notation;
@@ -85,14 +84,14 @@ pub(crate) fn is_other_language(path: &Path, content: &[u8]) -> bool {
     match name.rsplit('.').find(|part| is_among(part, &HCL) || is_among(part, OTHERS)) {
         Some(part) => is_among(part, OTHERS),
         None => {
-            content.starts_with(b"#!") || sets_shell_variables(&String::from_utf8_lossy(content))
+            content.starts_with(b"#!") || sets_shell_variables(&strata_codec::decode_lossy(content))
         }
     }
 }
 
 /// Whether every line is `name=value` without a space, and one of the names is in upper case.
 fn sets_shell_variables(text: &str) -> bool {
-    let lines = without_bom(text).lines().map(str::trim);
+    let lines = text.lines().map(str::trim);
     let names: Option<Vec<&str>> = lines
         .filter(|line| !line.is_empty() && !line.starts_with('#'))
         .map(|line| Some(line.split_once('=')?.0).filter(|name| !name.contains(' ')))

@@ -112,6 +112,12 @@ fn lenient_mode_accepts_comments_and_trailing_commas() {
         let errors = read(text, Mode::Strict).expect_err(text);
         assert_eq!(errors.iter().next().map(|e| e.code), Some("json-syntax"), "{text}");
     }
+    let text = "// top\n{ /* one */ \"a\": [1, 2,], // two\n \"b\": {},\n} // end";
+    let plain = read(r#"{"a":[1,2],"b":{}}"#, Mode::Strict).expect("JSON");
+    assert_eq!(read(text, Mode::Lenient).expect("lenient").value, plain.value);
+    for text in ["[,]", "[1,,2]", "{,}", "/* 1", "1 /"] {
+        assert!(read(text, Mode::Lenient).is_err(), "{text}");
+    }
 }
 
 #[test]

@@ -2,8 +2,6 @@
 
 use std::ops::Range;
 
-use strata_diagnostics::without_bom;
-
 use super::outline::{Form, Language, Node, Outline};
 use crate::edit::TextEdit;
 
@@ -31,8 +29,10 @@ impl Outline {
     }
 
     pub(super) fn line_start(&self, at: usize) -> usize {
-        let mark = at - without_bom(&self.text()[..at]).len();
-        self.text()[..at].rfind('\n').map_or(mark, |at| at + 1)
+        match self.text()[..at].rfind('\n') {
+            Some(line_feed) => line_feed + 1,
+            None => self.file.content_start().min(at),
+        }
     }
 
     /// Returns the offset of the next line ending.

@@ -8,8 +8,6 @@ use std::{fs, io};
 
 use serde::Deserialize;
 
-use strata_diagnostics::without_bom;
-
 use crate::{Result, failure};
 
 const CLIENT_TOOLS_OF_USER: &str = ".puppetlabs/client-tools/puppetdb.conf";
@@ -177,7 +175,7 @@ fn ini(path: &Path, sections: &[&str]) -> HashMap<String, String> {
 
 fn read(path: &Path) -> Result<Option<String>> {
     match fs::read(path) {
-        Ok(bytes) => Ok(Some(without_bom(&String::from_utf8_lossy(&bytes)).to_owned())),
+        Ok(bytes) => Ok(Some(strata_codec::decode_lossy(&bytes).into_owned())),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Err(error) => {
             let message = format!("cannot read `{}`: {error}", path.display());

@@ -5,7 +5,6 @@ use std::path::Path;
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
-use strata_diagnostics::without_bom;
 use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
 use strata_edit::select::{Change, NewValue, Outline, Selector};
 use strata_files::path::PathExt as _;
@@ -51,10 +50,12 @@ impl ProjectHost {
 
 /// Returns the new content of a file, unless anything but the edits would change.
 fn updated(content: &[u8], facts: &Value, update: &FactUpdate) -> Option<String> {
-    let mut text = str::from_utf8(content).ok()?.to_owned();
-    if let Ok(written) = json::Reader::default().exact().read(without_bom(&text)) {
+    if let Ok(written) =
+        json::Reader::default().exact().read(strata_codec::decode_borrowed(content)?)
+    {
         return if is_same(&[], &written.value, facts) { to_json(&update.facts) } else { None };
     }
+    let mut text = str::from_utf8(content).ok()?.to_owned();
     let comments = count_comments(&text);
     for (path, value) in &update.edits {
         text = edit_yaml(&text, path, value.as_ref())?;

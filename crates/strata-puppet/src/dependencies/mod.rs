@@ -13,6 +13,8 @@
 pub(crate) mod of_module;
 mod puppetfile;
 
+use strata_diagnostics::without_bom;
+
 pub use of_module::needs_puppet_8;
 pub use puppetfile::validity::puppetfile_error;
 
@@ -141,14 +143,14 @@ impl Dependencies {
             return Some(Self::of_puppetfile(&text));
         }
         if let Some(text) = read(FIXTURES) {
-            return Some(of_module::fixtures(&text));
+            return Some(of_module::fixtures(without_bom(&text)));
         }
-        read(METADATA).map(|text| of_module::metadata(&text))
+        read(METADATA).map(|text| of_module::metadata(without_bom(&text)))
     }
 
     /// Reads a Puppetfile. It is Ruby, which Strata does not run.
     pub fn of_puppetfile(text: &str) -> Self {
-        puppetfile::read(text)
+        puppetfile::read(without_bom(text))
     }
 
     /// Finds a module whose source is known.

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use strata_codec::yaml::Flavor;
 use strata_codec::{Limits, json, yaml};
 use strata_diagnostics::SourceFile;
-use strata_diagnostics::without_bom;
 use strata_puppet_types::{Version, VersionRange};
 use strata_value::{Key, Origin, Value};
 
@@ -99,7 +98,7 @@ fn on_forge(title: &str, version: Option<&str>) -> Result<Source, &'static str> 
 
 impl Reader {
     fn new(name: &'static str, text: &str) -> Self {
-        let file = SourceFile::new(name, without_bom(text));
+        let file = SourceFile::new(name, text);
         Self { file, found: Dependencies { file: name, ..Dependencies::default() } }
     }
 

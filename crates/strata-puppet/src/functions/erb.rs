@@ -10,7 +10,6 @@
 use std::sync::{Arc, OnceLock};
 
 use arcstr::ArcStr;
-use strata_diagnostics::without_bom;
 use strata_diagnostics::{SourceFile, Span};
 use strata_ruby::Program;
 use strata_ruby::syntax::{Form, Kind};
@@ -58,7 +57,7 @@ impl ErbFile {
     }
 
     pub(super) fn of_file(environment: &Environment, file: &Arc<SourceFile>) -> Arc<Self> {
-        Self::new(without_bom(file.text()), environment.erb_program(file), Origin::at(file.base()))
+        Self::new(file.content(), environment.erb_program(file), Origin::at(file.base()))
     }
 
     pub(crate) fn mentions(&self) -> &Arc<Mentions> {

@@ -53,7 +53,7 @@ impl Environment {
             if let Some(own) = self.module_directories().iter().find(has_file) {
                 homes.push(own.clone());
                 if let Ok(Some(metadata)) = self.text(&path::join(own, "metadata.json"), reads) {
-                    for dependency in of_module::metadata(metadata.text()).names() {
+                    for dependency in of_module::metadata(metadata.content()).names() {
                         homes.extend(self.module(dependency, reads).as_deref().map(str::to_owned));
                     }
                 }

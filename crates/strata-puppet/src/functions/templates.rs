@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use strata_diagnostics::SourceFile;
-use strata_diagnostics::without_bom;
 use strata_files::path;
 use strata_value::{Key, Map, Origin, Value};
 
@@ -127,7 +126,7 @@ fn file(call: &mut Call<'_, '_>, is_binary: bool) -> Outcome<Value> {
         }
         match source(call, "files", name)? {
             Source::File(file) => {
-                let text = if is_binary { &**file.text() } else { without_bom(file.text()) };
+                let text = if is_binary { &**file.text() } else { file.content() };
                 let content = Value::string(text).at(Origin::at(file.base()));
                 let is_secret = call.evaluator.host.is_secret(file.text());
                 return Ok(if is_secret { content.marked(SECRET) } else { content });

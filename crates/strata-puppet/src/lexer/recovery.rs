@@ -10,8 +10,6 @@
 //!
 //! Such a string ends with its first line. So does an EPP tag that has no `%>` before the next `<%`.
 
-use strata_diagnostics::without_bom;
-
 use super::{Lexer, is_word, run};
 use crate::Language;
 use crate::error::{Error, MAX_ERRORS};
@@ -19,12 +17,7 @@ use crate::tree::{Expr, Kind};
 
 /// Like [`tokenize`](super::tokenize), and returns all errors.
 pub(crate) fn tokenize_leniently(text: &str, language: Language) -> (Vec<Expr<'_>>, Vec<Error>) {
-    let lexer = Lexer {
-        text,
-        at: text.len() - without_bom(text).len(),
-        is_plan: language == Language::Plan,
-        ..Lexer::default()
-    };
+    let lexer = Lexer::new(text, language);
     let mut recovery = Recovery { lexer, errors: Vec::new(), unclosed_tag: None };
     if language == Language::Epp {
         recovery.attempt(|lexer| lexer.template_text(false));

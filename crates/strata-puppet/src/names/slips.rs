@@ -30,8 +30,7 @@ impl Checker<'_> {
     /// Finds `<% @name %>`.
     pub(super) fn check_erb_tags(&mut self, file: &ParsedFile) {
         let Ok(program) = file.program(Language::Erb) else { return };
-        // The program has no byte order mark.
-        let skipped = file.text().len().saturating_sub(program.text.len());
+        let skipped = crate::ruby::start_of(&program, file.text());
         // The target of an assignment comes right after it, and has the same span.
         let mut assignment = None;
         for node in program.code.body.descendants() {

@@ -8,8 +8,8 @@ use std::ops::Range;
 use strata_ruby::limits::MAX_SYNTAX_DEPTH;
 use strata_ruby::syntax::{Call, Kind as Ruby, Node, ParseError, Span};
 
-use super::Parsed;
 use super::nodes::{called_function, literal, name_of, word};
+use super::{Parsed, start_of};
 use crate::error::{Error, Result};
 use crate::functions::clues::may_look_up;
 use crate::pattern::HOLE;
@@ -24,7 +24,7 @@ pub(crate) fn as_puppet(text: &str, parse: impl FnOnce() -> Parsed) -> Result<Ex
     let clues = ["lookupvar", "scope[", "scope()", "%{alias("];
     if may_look_up(text) || clues.iter().any(|clue| text.contains(clue)) {
         let program = parse().map_err(error)?;
-        let translator = Translator { shift: text.len() - program.text.len() };
+        let translator = Translator { shift: start_of(&program, text) };
         // The pieces of an interpolation are read with it.
         let mut pieces = hashbrown::HashSet::new();
         for node in program.code.body.descendants() {
@@ -60,7 +60,7 @@ fn error(error: ParseError) -> Error {
 }
 
 struct Translator {
-    /// The length of the byte order mark, which the tree does not count.
+    /// The [start](start_of) of the program in the text.
     shift: usize,
 }
 

@@ -23,8 +23,6 @@ use super::record::{self, RecordError};
 /// error.
 pub(super) const BLOCK: usize = 16 << 20;
 
-const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
-
 /// Why the hosts were not read. Offsets count unpacked bytes.
 pub enum StreamError {
     Io(io::Error),
@@ -66,9 +64,7 @@ impl<'a> Stream<'a> {
     /// Reads up to `limit` hosts. Only a host that is the whole file may lack a name.
     pub(super) fn read(&mut self, limit: usize) -> Result<(), StreamError> {
         self.input.fill(self.block).map_err(StreamError::Io)?;
-        if self.input.buffer.starts_with(BYTE_ORDER_MARK) {
-            self.at = BYTE_ORDER_MARK.len();
-        }
+        self.at = strata_codec::text_start(&self.input.buffer);
         let is_list = self.peek()? == Some(b'[');
         self.at += usize::from(is_list);
 

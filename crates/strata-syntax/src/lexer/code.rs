@@ -110,8 +110,7 @@ impl Lexer<'_> {
     fn beyond_ascii(&mut self) -> SyntaxKind {
         let rest = &self.text[self.at..];
         match identifier_len(rest) {
-            0 if self.at == 0 && rest.starts_with('\u{feff}') => self.take(3, ByteOrderMark),
-            0 => self.character(Invalid),
+            0 => self.leading_mark().unwrap_or_else(|| self.character(Invalid)),
             len => self.take(len, Ident),
         }
     }

@@ -179,6 +179,13 @@ impl<'t> Lexer<'t> {
         }
     }
 
+    /// Consumes a byte order mark, if the lexer is at the start of a text that has one.
+    #[inline]
+    fn leading_mark(&mut self) -> Option<SyntaxKind> {
+        let is_at_mark = self.at == 0 && self.text.starts_with('\u{feff}');
+        is_at_mark.then(|| self.take(3, SyntaxKind::ByteOrderMark))
+    }
+
     /// Consumes one whole character as a token.
     fn character(&mut self, kind: SyntaxKind) -> SyntaxKind {
         let len = self.text[self.at..].chars().next().map_or(1, char::len_utf8);
@@ -187,14 +194,7 @@ impl<'t> Lexer<'t> {
 }
 
 fn limited(text: &str) -> &str {
-    if text.len() <= MAX_TEXT {
-        return text;
-    }
-    let mut end = MAX_TEXT;
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    &text[..end]
+    &text[..text.floor_char_boundary(MAX_TEXT)]
 }
 
 #[cfg(test)]

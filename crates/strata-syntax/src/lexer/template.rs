@@ -152,10 +152,10 @@ impl Lexer<'_> {
     }
 
     fn bare(&mut self, first: u8) -> SyntaxKind {
-        let rest = &self.bytes[self.at..];
-        if self.at == 0 && rest.starts_with("\u{feff}".as_bytes()) {
-            return self.take(3, ByteOrderMark);
+        if let Some(mark) = self.leading_mark() {
+            return mark;
         }
+        let rest = &self.bytes[self.at..];
         if matches!(first, b'$' | b'%') {
             let len = match self.escape_len(first) {
                 0 => self.sign_len(),

@@ -18,8 +18,6 @@ use crate::{Entry, Key, Origin, Value};
 #[derive(Clone, Copy, Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the extensions are independent")]
 pub struct Extensions {
-    /// Skip a byte order mark at the start.
-    pub byte_order_mark: bool,
     /// Accept `//` and `/* */` comments.
     pub comments: bool,
     /// Accept a comma after the last element.

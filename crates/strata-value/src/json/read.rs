@@ -14,7 +14,6 @@ use crate::{BigNumber, Entry, Key, Map, Origin, Value};
 #[derive(Clone, Copy, Debug)]
 pub struct Reader {
     base: Option<u32>,
-    lenient: bool,
     hcl: bool,
     exact: bool,
     max_depth: usize,
@@ -76,13 +75,7 @@ pub fn is_valid(text: &str) -> bool {
 impl Default for Reader {
     /// Strict, without origins, [`Value::MAX_DEPTH`] levels.
     fn default() -> Self {
-        Self {
-            base: None,
-            lenient: false,
-            hcl: false,
-            exact: false,
-            max_depth: Value::MAX_DEPTH as usize,
-        }
+        Self { base: None, hcl: false, exact: false, max_depth: Value::MAX_DEPTH as usize }
     }
 }
 
@@ -91,13 +84,6 @@ impl Reader {
     #[must_use]
     pub const fn with_base(mut self, base: u32) -> Self {
         self.base = if base == 0 { None } else { Some(base) };
-        self
-    }
-
-    /// Also accepts a leading byte order mark, comments (`//` and `/* */`) and trailing commas.
-    #[must_use]
-    pub const fn lenient(mut self) -> Self {
-        self.lenient = true;
         self
     }
 
@@ -131,12 +117,9 @@ impl Reader {
     /// Reads one value, stopping at the first error.
     pub fn read(self, text: &str) -> Result<Read, ParseError> {
         let extensions = Extensions {
-            byte_order_mark: self.lenient,
-            comments: self.lenient,
-            trailing_commas: self.lenient,
-            unknown_escapes: false,
             lone_surrogates: self.hcl,
             trailing_bracket: self.hcl,
+            ..Extensions::default()
         };
         let mut builder = ValueBuilder { reader: self, keys: Vec::new(), repeated: Vec::new() };
         let value = grammar::parse(text, extensions, self.max_depth, &mut builder)?;

@@ -205,16 +205,6 @@ fn errors_say_what_and_where() {
 }
 
 #[test]
-fn lenient_reader_accepts_comments_and_trailing_commas() {
-    let text = "\u{feff}// top\n{ /* one */ \"a\": [1, 2,], // two\n \"b\": {},\n} // end";
-    let read = Reader::default().lenient().read(text).expect("lenient");
-    assert_eq!(compact(&read.value), r#"{"a":[1,2],"b":{}}"#);
-    for text in ["[,]", "[1,,2]", "{,}", "/* 1", "1 /"] {
-        assert!(Reader::default().lenient().read(text).is_err(), "{text}");
-    }
-}
-
-#[test]
 fn values_and_keys_have_origins() {
     let read = Reader::default().with_base(100).read(r#"{"a": [1, "x"]}"#).expect("JSON");
     let map = read.value.as_map().expect("a map");

@@ -11,8 +11,8 @@ use crate::jinja::arguments::Arguments;
 use crate::jinja::{limits, python, special};
 
 pub(super) fn read(text: &str) -> Option<Value> {
-    // Ansible gives these keys a meaning, and Python refuses a byte order mark.
-    if text.contains("__ansible") || text.starts_with('\u{feff}') {
+    // Ansible gives these keys a meaning.
+    if text.contains("__ansible") {
         return None;
     }
     let document = json::read(

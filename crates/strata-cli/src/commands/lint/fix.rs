@@ -1,6 +1,5 @@
 //! Writes and shows the fixes: `--fix` and `--diff`.
 
-use strata_diagnostics::without_bom;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, count};
 use strata_repository::lint::{Fixed, Fixes, Linted};
 
@@ -17,7 +16,7 @@ pub(super) fn write(fixes: &Fixes) -> Result<(), Diagnostics> {
 pub(super) fn diff(fixes: &Fixes, color: bool) -> String {
     let of_file = |Fixed { name, old, new, .. }: &Fixed| {
         let [old, new] = [old, new].map(|bytes| {
-            without_bom(&String::from_utf8_lossy(bytes)).replace("\r\n", "\n").replace('\r', "\n")
+            strata_codec::decode_lossy(bytes).replace("\r\n", "\n").replace('\r', "\n")
         });
         let steps = diff::steps(&old, &new);
         let [old, new] = [old, new].map(|text| fixes.masked(&text));

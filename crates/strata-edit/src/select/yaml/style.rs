@@ -1,6 +1,6 @@
 //! Writes a string in the style of the one that it replaces: plain, in quotes, or as a block scalar.
 
-use super::write::{double_quoted, is_plain_string};
+use super::write::{double_quoted, is_plain_string, needs_escape};
 use crate::select::change::NewValue;
 use crate::select::outline::{Form, Node, Outline};
 
@@ -78,10 +78,4 @@ pub(in crate::select) fn yaml_string(text: &str, is_bracketed: bool) -> NewValue
 
 fn is_one_line(text: &str) -> bool {
     !text.contains(needs_escape) && !text.contains(['\n', '\t'])
-}
-
-/// Whether only double quotes can hold a character.
-fn needs_escape(c: char) -> bool {
-    c.is_control() && !matches!(c, '\n' | '\t')
-        || matches!(c, '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
 }

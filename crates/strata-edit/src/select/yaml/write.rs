@@ -212,16 +212,19 @@ fn read_by(flavor: Flavor, text: &str) -> Option<Value> {
     Some(document.ok()?.value)
 }
 
+/// Whether only double quotes can hold a character.
+pub(super) fn needs_escape(c: char) -> bool {
+    c.is_control() && !matches!(c, '\n' | '\t')
+        || matches!(c, '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
+}
+
 /// See YAML 1.2.2, "Escaped Characters".
 pub(super) fn double_quoted(text: &str) -> String {
     let escaped = text.chars().map(|c| match c {
         '"' | '\\' => format!("\\{c}"),
         '\n' => "\\n".to_owned(),
         '\t' => "\\t".to_owned(),
-        '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}' => {
-            format!("\\u{:04x}", u32::from(c))
-        }
-        _ if c.is_control() => format!("\\u{:04x}", u32::from(c)),
+        _ if needs_escape(c) => format!("\\u{:04x}", u32::from(c)),
         _ => c.to_string(),
     });
     format!("\"{}\"", escaped.collect::<String>())

@@ -140,7 +140,7 @@ pub(super) fn read(path: &str, reader: FileReader<'_>) -> Result<Vec<Section>, D
     let is_properties = path.ends_with(".properties");
     let mut is_latin_1 = false;
     let text = match reader.files.read(path, Limits::BYTES as u64) {
-        Ok(Some(bytes)) if is_properties && is_latin_1_text(&bytes) => {
+        Ok(Some(bytes)) if is_properties && file::is_latin_1_text(&bytes) => {
             is_latin_1 = true;
             bytes.iter().map(|byte| char::from(*byte)).collect::<String>().into()
         }
@@ -215,9 +215,4 @@ fn names_in(value: &Value) -> Vec<String> {
     let number = value.as_int().map(|number| number.to_string());
     let text = value.as_str().or(number.as_deref()).unwrap_or_default();
     text.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
-}
-
-/// Spring reads properties as Latin-1. It would take UTF-16 for that too, and find none of its keys.
-fn is_latin_1_text(bytes: &[u8]) -> bool {
-    str::from_utf8(bytes).is_err() && encoding_rs::Encoding::for_bom(bytes).is_none()
 }

@@ -7,7 +7,6 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use strata_diagnostics::without_bom;
 use strata_ruby::syntax::{self, Code, Form, Kind, Node, OTHER_ENCODING, ParseError, Span};
 
 use crate::dependencies::PuppetfileFlaw;
@@ -173,7 +172,7 @@ impl Script {
 }
 
 fn without_control_characters(text: &str, flaws: &mut Vec<PuppetfileFlaw>) -> String {
-    let text = without_bom(text).replace("\r\n", "\n");
+    let text = text.replace("\r\n", "\n");
     if let Some(at) = text.lines().position(|line| line.trim_end().contains('\r')) {
         flaws.push(PuppetfileFlaw::new(
             at + 1,

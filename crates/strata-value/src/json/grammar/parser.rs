@@ -14,9 +14,7 @@ pub fn parse<B: Builder>(
     max_depth: usize,
     builder: &mut B,
 ) -> Result<Value, B::Error> {
-    let skip_bom = extensions.byte_order_mark && text.starts_with('\u{feff}');
-    let at = if skip_bom { '\u{feff}'.len_utf8() } else { 0 };
-    Parser { text, at, extensions, max_depth, builder }.document()
+    Parser { text, at: 0, extensions, max_depth, builder }.document()
 }
 
 struct Parser<'t, 'b, B> {
