@@ -3,15 +3,16 @@
 //! Many repositories refer to things that only the machine of a run has. So a name counts only if it is newly broken.
 
 use hashbrown::HashSet;
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
+use strata_files::path::file_name;
 use strata_value::Value;
 
-use crate::discover::{file_name, files_below, text_of};
+use crate::discover::{files_below, text_of};
 use crate::jinja::is_template;
 use crate::plays::{Action, Missing, Play, Step};
 use crate::project::Project;
 use crate::shape;
-use crate::store::span;
 
 /// A name that leads to nothing.
 pub struct BrokenReference {

@@ -2,9 +2,10 @@
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path;
+use strata_files::path::file_name;
 use strata_value::Value;
 
-use crate::discover::{file_name, is_inside, is_jinja, is_yaml};
+use crate::discover::{is_inside, is_jinja, is_yaml};
 use crate::layers::owner_of;
 use crate::plays::Action;
 use crate::project::Project;

@@ -1,6 +1,7 @@
 //! Finds the playbooks and the inventories that nothing names.
 
 use strata_files::limits::MAX_FILE_BYTES;
+use strata_files::path::file_name;
 use strata_files::{Entries, Files, path};
 
 use crate::inventory::{looks_like_broken_inventory, looks_like_inventory};
@@ -106,7 +107,7 @@ impl<'s> Candidates<'s> {
         {
             return false;
         }
-        let inside = file.strip_prefix(self.directory).unwrap_or(file);
+        let inside = file.trim_prefix(self.directory);
         let is_named = stem.contains("hosts")
             || stem.contains("inventory")
             || path::parent(inside).split('/').any(|part| OF_INVENTORIES.contains(&part));
@@ -240,10 +241,6 @@ fn has_plays(text: &str) -> bool {
 
 pub(crate) fn is_yaml(file: &str) -> bool {
     matches!(file.rsplit_once('.'), Some((_, "yml" | "yaml")))
-}
-
-pub(crate) fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// Whether a path is a directory or a file, or is below it.

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::PathPattern;
 use strata_value::{Key, Map, Value};
 
 use crate::layers::{Layers, Level, Rank, Segment, variables_in};
-use crate::store::{self, span};
+use crate::store::{self};
 use crate::vault::Vault;
 
 /// The starts of the names of facts that any host has, after `ansible_`.

@@ -6,13 +6,14 @@
 use std::sync::Arc;
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use crate::cache::Cache;
 use crate::hidden::Hides;
 use crate::jinja::{Templates, is_template};
-use crate::store::{Content, EXTENSIONS, Store, span};
+use crate::store::{Content, EXTENSIONS, Store};
 use crate::tagged;
 
 /// In the name of a file of variables, this may come before the extension.

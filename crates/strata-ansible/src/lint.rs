@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_files::path;
 use strata_value::{Entry, Origin, Value};
@@ -15,7 +16,6 @@ use crate::placement::Placement;
 use crate::plays::members;
 use crate::project::{Fleet, Project};
 use crate::stack::Stack;
-use crate::store::span;
 use crate::values::Values;
 
 /// What is wrong with a project, by kind.

@@ -8,9 +8,10 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 use strata_files::path;
+use strata_files::path::file_name;
 
 use crate::cache::Cache;
-use crate::discover::{NOT_LOOSE, file_name, files_below, is_inside, is_jinja, is_yaml, text_of};
+use crate::discover::{NOT_LOOSE, files_below, is_inside, is_jinja, is_yaml, text_of};
 use crate::jinja::{digest, is_template};
 use crate::project::Project;
 use crate::shape::{self, HOLE, OR, SYSTEM, TOP};

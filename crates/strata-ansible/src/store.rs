@@ -6,7 +6,8 @@ mod text;
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_files::path::file_name;
 use strata_files::{Entries, FileError, Files, path};
 use strata_value::{Origin, Value};
 
@@ -242,10 +243,6 @@ fn has_variables(name: &str, is_directory: bool) -> bool {
 
 /// Returns the extension with its dot, or an empty string.
 pub(crate) fn extension(path: &str) -> &str {
-    let name = path.rsplit('/').next().unwrap_or(path).trim_start_matches('.');
+    let name = file_name(path).trim_start_matches('.');
     name.rfind('.').map_or("", |dot| &name[dot..])
-}
-
-pub(crate) fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use hashbrown::HashSet;
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_files::path;
 use strata_value::Value;
@@ -12,7 +13,7 @@ use crate::jinja::{Syntax, is_template};
 use crate::layers::Layer;
 use crate::plays::{Action, member, members};
 use crate::project::Project;
-use crate::store::{Content, span};
+use crate::store::Content;
 
 /// The keywords of a task that take Jinja without braces.
 const CONDITIONS: [&str; 4] = ["changed_when", "failed_when", "until", "when"];

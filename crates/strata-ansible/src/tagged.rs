@@ -1,7 +1,5 @@
 //! The values that YAML's tags give. Each is a capsule with the text of its scalar.
 
-use std::convert::Infallible;
-
 use strata_value::{Capsule, CapsuleData, Kind, Marks, Value, json};
 
 /// `!vault`. No output may show its text.
@@ -53,6 +51,5 @@ pub(crate) fn as_data(leaf: &Value) -> Option<Value> {
 
 /// Applies [`as_data`] to all leaves.
 pub(crate) fn untagged(value: &Value) -> Value {
-    let Ok(data) = value.replace_leaves::<Infallible>(&mut |_, leaf| Ok(as_data(leaf)));
-    data
+    value.map_leaves(as_data)
 }

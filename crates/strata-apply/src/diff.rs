@@ -67,7 +67,7 @@ pub(crate) fn sha256(mut reader: impl Read) -> io::Result<(String, u64)> {
     }
 }
 
-pub(crate) fn sha256_of(bytes: &[u8]) -> String {
+pub(crate) fn sha256_of(bytes: impl AsRef<[u8]>) -> String {
     hex::encode(Sha256::digest(bytes))
 }
 

@@ -267,7 +267,7 @@ impl<'a> Properties<'a> {
             return false;
         };
         let value = entry.value.unmark_deep().0;
-        let digest = value.as_map().and_then(|map| map.get(Key::new("sha256"))?.as_str());
+        let digest = value.member("sha256").and_then(Value::as_str);
         digest != Some(EMPTY_SHA256) && asset_bytes(catalog, &value).is_some_and(|it| it.is_empty())
     }
 
@@ -422,7 +422,7 @@ fn duration(text: &str) -> Option<Duration> {
 }
 
 fn asset_bytes(catalog: &Catalog, value: &Value) -> Option<Arc<[u8]>> {
-    let digest = value.as_map()?.get(Key::new("sha256"))?.as_str()?;
+    let digest = value.member("sha256")?.as_str()?;
     Some(catalog.asset(digest)?.content.clone())
 }
 

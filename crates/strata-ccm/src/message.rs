@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{SourceFile, Span};
 use strata_value::{Marks, Origin, Value};
 
@@ -41,10 +42,6 @@ impl Locator {
             None => span(origin),
         }
     }
-}
-
-pub(crate) fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }
 
 /// A string separated from its marks. Code may inspect it; messages must use [`Unmarked::shown`].

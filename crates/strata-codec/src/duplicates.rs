@@ -1,6 +1,6 @@
 //! Map construction with warnings for duplicate keys.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::{Entry, Key, Map, Origin};
 
 use crate::source::Source;
@@ -55,7 +55,6 @@ impl MapBuilder {
 
     #[cold]
     fn warn(&mut self, key: Key, earlier: Origin, later: Origin) {
-        let at = |origin: Origin| origin.address().map_or(Span::NONE, Span::at);
         let message = if self.is_private {
             "duplicate key".to_owned()
         } else {
@@ -63,8 +62,8 @@ impl MapBuilder {
         };
         self.warnings.push(
             Diagnostic::warning(self.code, message)
-                .at(at(later), "defined again here")
-                .label(at(earlier), "first defined here")
+                .at(crate::span(later), "defined again here")
+                .label(crate::span(earlier), "first defined here")
                 .note(LAST_WINS)
                 .hint("remove one of them"),
         );

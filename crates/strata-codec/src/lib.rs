@@ -22,4 +22,5 @@ pub use comments::{Comment, Comments};
 pub use decode::{as_text, decode, decode_borrowed, decode_lossy, text_start};
 pub use document::Document;
 pub use limits::Limits;
+pub use source::span;
 pub use strata_diagnostics::messages::DATA as PAGES;

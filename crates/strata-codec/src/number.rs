@@ -50,10 +50,10 @@ pub(crate) fn integer(digits: &str, radix: u32) -> Option<Value> {
     if digits.len() > MAX_DIGITS {
         return None;
     }
-    let unsigned = digits.strip_prefix(['+', '-']).unwrap_or(digits);
+    let unsigned = digits.trim_prefix(['+', '-']);
     if unsigned.is_empty() || !unsigned.chars().all(|c| c.is_digit(radix)) {
         return None;
     }
-    let big = IBig::from_str_radix(digits.strip_prefix('+').unwrap_or(digits), radix).ok()?;
+    let big = IBig::from_str_radix(digits.trim_prefix('+'), radix).ok()?;
     Some(Value::big(BigNumber::Integer(big)))
 }

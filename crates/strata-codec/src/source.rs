@@ -8,6 +8,11 @@ use strata_value::Origin;
 /// A fatal error, boxed to keep results small.
 pub(crate) type ReadError = Box<Diagnostic>;
 
+/// Returns the location at which a value or a key starts.
+pub fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
+}
+
 /// Converts byte offsets in a file to origins and spans.
 #[derive(Clone, Copy)]
 pub(crate) struct Source<'f> {

@@ -343,7 +343,7 @@ impl SourceFile {
         let start = *starts.get(number.checked_sub(1)?)? as usize;
         let Some(next) = starts.get(number) else { return Some(&self.text[start..]) };
         let line = &self.text[start..*next as usize - 1];
-        Some(line.strip_suffix('\r').unwrap_or(line))
+        Some(line.trim_suffix('\r'))
     }
 
     fn line_starts(&self) -> &[u32] {
@@ -359,7 +359,7 @@ impl SourceFile {
 
 /// Drops a leading byte order mark, for text that did not come from a decoder which drops it.
 pub fn without_bom(text: &str) -> &str {
-    text.strip_prefix('\u{feff}').unwrap_or(text)
+    text.trim_prefix('\u{feff}')
 }
 
 #[cfg(test)]

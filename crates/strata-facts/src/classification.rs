@@ -1,7 +1,7 @@
 //! The output of a node classifier ("Classifying nodes" in Puppet's manual).
 
 use strata_codec::yaml;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::{Key, Map, Value};
 
 /// The members of a classifier's output, and those that `puppet node find` adds.
@@ -161,7 +161,7 @@ fn without_colons(map: &Map) -> Map {
 }
 
 fn wrong(message: &str, value: &Value) -> Diagnostics {
-    let span = value.origin().address().map_or(Span::NONE, Span::at);
+    let span = strata_codec::span(value.origin());
     Diagnostic::error(Classification::CODE, message)
         .at(span, "")
         .hint("Puppet refuses such output too")

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use strata_value::{Key, Value};
+use strata_value::Value;
 
 use crate::families::Family;
 use crate::gather::{Gathered, LastGood, Provider, ReadFiles, gather, merged};
@@ -141,7 +141,7 @@ pub fn host_name(image: Option<Image>) -> Option<String> {
     let facts = Manager::new(Options { no_host_facts: false, ..Options::none() }).fresh().facts;
     let mut value = &facts;
     for step in ["host", "info", "hostname"] {
-        value = value.as_map()?.get(Key::new(step))?;
+        value = value.member(step)?;
     }
     value.as_str().map(str::to_owned)
 }

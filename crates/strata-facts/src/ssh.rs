@@ -37,7 +37,7 @@ impl SshKeys {
     pub fn of_kind<'f>(facts: &'f Map, kind: &str) -> Option<&'f str> {
         let at = |path: &[&str]| {
             let first = facts.get(Key::new(path[0]))?;
-            path[1..].iter().try_fold(first, |it, name| it.as_map()?.get(Key::new(name)))?.as_str()
+            path[1..].iter().try_fold(first, |it, name| it.member(name))?.as_str()
         };
         at(&["ssh", kind, "key"])
             .or_else(|| at(&[&format!("ssh{kind}key")]))

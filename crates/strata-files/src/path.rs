@@ -51,6 +51,11 @@ pub fn parent(path: &str) -> &str {
     path.rfind('/').map_or(".", |at| &path[..at.max(root(path).len())])
 }
 
+/// Returns what follows the last `/` of a path, or all of it.
+pub fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
 /// Splits a list of directories, such as a `modulepath`, at each `:`.
 ///
 /// On Windows, `;` separates them too, and the `:` of a drive does not. Puppet takes only `;` there,

@@ -4,7 +4,7 @@
 
 /// Returns the shortest equivalent path, or `.` if nothing is left (`path.Clean`).
 pub fn clean(path: &str) -> String {
-    let mut components = path.strip_prefix('/').unwrap_or(path).as_bytes().split(|it| *it == b'/');
+    let mut components = path.trim_prefix('/').as_bytes().split(|it| *it == b'/');
     if components.all(|it| !matches!(it, b"" | b"." | b"..")) {
         return path.to_owned();
     }

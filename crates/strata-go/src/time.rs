@@ -39,7 +39,7 @@ impl std::error::Error for DurationError {}
 
 /// Parses a duration such as `1h30m`, `-1.5s` or `0` into nanoseconds (`time.ParseDuration`).
 pub fn parse_duration(text: &str) -> Result<i64, DurationError> {
-    let mut rest = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let mut rest = text.trim_prefix(['+', '-']);
     if rest == "0" {
         return Ok(0);
     }

@@ -279,5 +279,5 @@ fn words(name: &str) -> Vec<String> {
 }
 
 fn singular(word: &str) -> &str {
-    if word.ends_with("ss") { word } else { word.strip_suffix('s').unwrap_or(word) }
+    if word.ends_with("ss") { word } else { word.trim_suffix('s') }
 }

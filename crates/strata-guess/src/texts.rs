@@ -72,14 +72,14 @@ pub fn looks_random(text: &str) -> bool {
 
 /// Whether a text has only letters, in lower case, in upper case or with a capital.
 fn is_word(text: &str) -> bool {
-    let rest = text.strip_prefix(char::is_uppercase).unwrap_or(text);
+    let rest = text.trim_prefix(char::is_uppercase);
     rest.chars().all(char::is_lowercase) || rest.chars().all(char::is_uppercase)
 }
 
 fn is_words_in_camel_case(text: &str) -> bool {
     const MAX_WORD_BYTES: usize = 16;
     let is_hump = |hump: &str| hump.len() >= 2 && hump.chars().all(char::is_lowercase);
-    let rest = text.strip_prefix(char::is_uppercase).unwrap_or(text);
+    let rest = text.trim_prefix(char::is_uppercase);
     if is_word(text) {
         return text.len() <= MAX_WORD_BYTES;
     }
@@ -150,7 +150,7 @@ fn is_hiera_key(text: &str) -> bool {
 
 /// Whether a string is only Strata's own mark for an unknown value, such as `«db_user»`.
 fn is_placeholder(text: &str) -> bool {
-    let inside = text.strip_prefix('«').and_then(|rest| rest.strip_suffix('»'));
+    let inside = text.strip_circumfix('«', '»');
     inside.is_some_and(|inside| !inside.contains(['»', '\'', '"']))
 }
 
@@ -188,7 +188,7 @@ pub fn is_computed(code: &str) -> bool {
     let is_command =
         unquoted.starts_with("$(") && !code.contains("echo") && !code.contains("printf");
     // A token of Hiera is no substitution in data, where Strata follows it to the secret.
-    let call = unquoted.strip_prefix("%{").and_then(|rest| rest.strip_suffix('}')).unwrap_or(code);
+    let call = unquoted.strip_circumfix("%{", '}').unwrap_or(code);
     let call = call.replace(['"', '\''], "");
     let is_lookup = CALLS.iter().any(|start| has_only_name(&call, start, ")"));
     is_variable || is_command || is_lookup || is_substitution(unquoted)

@@ -72,10 +72,6 @@ pub(crate) fn file_error(kind: Kind, failure: FileError) -> Diagnostic {
     diagnostic
 }
 
-pub(crate) fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
-}
-
 /// Locates a substring of a value in its source file, skipping the first `skip` matches.
 ///
 /// This needs a search, because quoting and line folding shift the offsets.

@@ -299,7 +299,7 @@ pub(crate) fn read(scope: &dyn Scope, name: &str, path: &[Segment]) -> Option<Va
 
 /// Splits `::facts.os.name` into `facts` and the steps after it. Returns `None` if it is malformed.
 fn root_and_segments(reference: &str) -> Option<(&str, Vec<Segment>)> {
-    let reference = reference.strip_prefix("::").unwrap_or(reference);
+    let reference = reference.trim_prefix("::");
     if !has_special(reference) {
         return Some((reference, Vec::new()));
     }

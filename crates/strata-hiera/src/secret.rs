@@ -3,14 +3,12 @@
 //! It is separate from `SENSITIVE` because Puppet returns eyaml plaintext to the caller. A lookup's
 //! output may show it, but an explanation never does. Strings inherit it through interpolation.
 
-use std::convert::Infallible;
-
 use strata_lookup::DECRYPTED;
 use strata_value::Value;
 
 /// Marks every leaf as decrypted.
 pub(crate) fn decrypted(value: &Value) -> Value {
-    each_leaf(value, |leaf| Some(leaf.clone().marked(DECRYPTED)))
+    value.map_leaves(|leaf| Some(leaf.clone().marked(DECRYPTED)))
 }
 
 /// Removes the [`DECRYPTED`] mark throughout a value, and keeps other marks.
@@ -18,7 +16,7 @@ pub fn reveal_decrypted(value: &Value) -> Value {
     if !value.contains_marks() {
         return value.clone();
     }
-    each_leaf(value, |leaf| {
+    value.map_leaves(|leaf| {
         let revealed = leaf.reveal(DECRYPTED);
         // A marked collection counts as a leaf, and its contents may be marked too.
         let revealed = if leaf.marks().contains(DECRYPTED) && revealed.contains_marks() {
@@ -28,13 +26,6 @@ pub fn reveal_decrypted(value: &Value) -> Value {
         };
         Some(revealed)
     })
-}
-
-fn each_leaf(value: &Value, mut change: impl FnMut(&Value) -> Option<Value>) -> Value {
-    let changed: Result<Value, Infallible> = value.replace_leaves(&mut |_, leaf| Ok(change(leaf)));
-    match changed {
-        Ok(value) => value,
-    }
 }
 
 #[cfg(test)]

@@ -94,7 +94,7 @@ impl Host<'_> {
         at: Use,
         warning: impl FnOnce() -> Diagnostic,
     ) {
-        let key = (code, name.strip_prefix("::").unwrap_or(name).to_owned());
+        let key = (code, name.trim_prefix("::").to_owned());
         let mut warnings = self.warnings.borrow_mut();
         if let Some(known) = warnings.missing.get_mut(&key) {
             known.uses.insert(at);

@@ -1,6 +1,6 @@
 //! Digging into a value with the segments of a dotted key.
 
-use strata_diagnostics::{Code, Diagnostic, Span};
+use strata_diagnostics::{Code, Diagnostic};
 use strata_value::written_path::follow;
 use strata_value::{Key, Kind, Value};
 
@@ -43,7 +43,7 @@ impl LookupKey {
             let segment = &self.segments()[at];
             let message =
                 format!("cannot apply the segment `{segment}` of `{}` to {found}", self.as_str());
-            let span = value.origin().address().map_or(Span::NONE, Span::at);
+            let span = strata_codec::span(value.origin());
             Diagnostic::error(INAPPLICABLE, message).at(span, "").hint(help).into()
         })
     }

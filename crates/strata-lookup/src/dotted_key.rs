@@ -231,7 +231,7 @@ pub fn split(text: &str) -> Result<Vec<Part<'_>>, &'static str> {
 }
 
 fn plain_part(text: &str) -> Part<'_> {
-    let digits = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let digits = text.trim_prefix(['+', '-']);
     if digits.is_empty() || !digits.bytes().all(|b| b.is_ascii_digit()) {
         return Part::Text(text);
     }

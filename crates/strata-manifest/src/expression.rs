@@ -6,7 +6,6 @@ use strata_diagnostics::{SourceFile, Span};
 use strata_eval::Program;
 use strata_eval::static_analysis::{StepKind, Traversal, variables_and_calls};
 use strata_syntax::schema;
-use strata_value::{Key, Value};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Expression {
@@ -55,14 +54,6 @@ impl RawReference {
             _ => None,
         }
     }
-}
-
-/// Interns a name in NFC, as HCL requires for object keys.
-pub(crate) fn key(name: &str) -> Key {
-    if name.is_ascii() {
-        return Key::new(name);
-    }
-    Key::new(Value::text(name).as_str().unwrap_or(name))
 }
 
 #[derive(Debug)]

@@ -3,12 +3,14 @@
 //! Only functions read files, and each takes the path as its first argument. The text around the computed part
 //! of that path limits it: `file("motd/${var.stage}.txt")` may read `motd/live.txt`, but not `README.md`.
 
+use strata_files::path::file_name;
 use strata_files::{Files as _, escape_glob};
 use strata_syntax::ast::{Call, Expression, Part};
 use strata_syntax::{SyntaxKind, Tree, parse_template};
+use strata_value::Key;
 
 use crate::declaration::Module;
-use crate::expression::{ModuleFile, Syntax, key};
+use crate::expression::{ModuleFile, Syntax};
 use crate::functions::{self, Assets};
 use crate::module::joined;
 use crate::{Configuration, Lock};
@@ -96,7 +98,7 @@ impl<'c> Footprint<'c> {
             None,
         );
         let reads_files = |call: &Call<'_>| {
-            let name = key(&call.name());
+            let name = Key::text(&call.name());
             shared.get(name).is_some() || per_host.get(name).is_some()
         };
 
@@ -158,7 +160,7 @@ impl PathEnds {
                 .clone_into(&mut path.end);
         }
         let start = if path.start == "." { "" } else { path.start.trim_start_matches("./") };
-        let end = path.end.rsplit('/').next().unwrap_or_default();
+        let end = file_name(&path.end);
         let mut patterns = vec![Self { start: joined(directory, start), end: end.to_owned() }];
         if directory != "." && start.starts_with(directory) {
             patterns.push(Self { start: start.to_owned(), end: end.to_owned() });

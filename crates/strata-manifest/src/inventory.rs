@@ -14,8 +14,6 @@ use strata_diagnostics::did_you_mean;
 use strata_eval::FunctionError;
 use strata_value::{Key, Map, Path, Step, Value};
 
-use crate::expression::key;
-
 pub(crate) const CODE: &str = "config-hosts";
 
 /// A host, as its file of facts describes it.
@@ -85,7 +83,8 @@ impl Inventory {
             add_conditions(filter, &Path::ROOT, &mut conditions)?;
             let positions = self.matching(&conditions)?;
             let hosts = positions.iter().map(|at| &self.hosts[*at]);
-            let by_name: Map = hosts.map(|host| (key(&host.name), host.facts.clone())).collect();
+            let by_name: Map =
+                hosts.map(|host| (Key::text(&host.name), host.facts.clone())).collect();
             Ok(Listing { positions, value: Value::object(by_name) })
         })
     }

@@ -193,5 +193,5 @@ fn repetition(text: &str) -> Option<(usize, &str)> {
         _ => return None,
     };
     // Skip a lazy or possessive suffix.
-    Some((least, after.strip_prefix(['?', '+']).unwrap_or(after)))
+    Some((least, after.trim_prefix(['?', '+'])))
 }

@@ -1,8 +1,8 @@
 //! `Binary.new`, Base64 and the formatting of binary values.
 
-use std::fmt::Write as _;
-
+use strata_ruby_text::inspect_broken;
 use strata_value::Value;
+use strata_value::base64::{decode_leniently, encode};
 
 use super::convert::{capsule, named, no_such_arguments, only_named};
 use super::error::Reason;
@@ -25,7 +25,7 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason
         (value, [format]) => of(value, Some(format))?,
         _ => return Err(known_formats()),
     };
-    Ok(capsule("binary", encode(&bytes, STANDARD, true)))
+    Ok(capsule("binary", encode(&bytes)))
 }
 
 fn known_formats() -> Reason {
@@ -41,7 +41,7 @@ fn of(value: &View<'_>, format: Option<&Value>) -> Result<Vec<u8>, Reason> {
     match (value, letter) {
         (View::Text(text), "%B") => decode(text)
             .ok_or_else(|| "the string is not strict Base64; try the format `%b`".into()),
-        (View::Text(text), "%b") => Ok(decode_leniently(text)),
+        (View::Text(text), "%b") => Ok(decode_leniently(text.as_bytes())),
         (View::Text(text), "%u") => {
             decode_url_safe(text).ok_or_else(|| "the string is not URL-safe Base64".into())
         }
@@ -57,80 +57,10 @@ fn of(value: &View<'_>, format: Option<&Value>) -> Result<Vec<u8>, Reason> {
     }
 }
 
-const STANDARD: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-const URL_SAFE: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
-fn encode(bytes: &[u8], alphabet: &[u8; 64], padded: bool) -> String {
-    let mut text = String::with_capacity(bytes.len().div_ceil(3) * 4);
-    for chunk in bytes.chunks(3) {
-        let at = |i: usize| u32::from(chunk.get(i).copied().unwrap_or(0));
-        let bits = at(0) << 16 | at(1) << 8 | at(2);
-        for place in 0..4 {
-            if place <= chunk.len() {
-                let six = (bits >> (18 - 6 * place)) & 63;
-                text.push(char::from(alphabet[six as usize]));
-            } else if padded {
-                text.push('=');
-            }
-        }
-    }
-    text
-}
-
-fn sextet(byte: u8) -> Option<u32> {
-    Some(u32::from(match byte {
-        b'A'..=b'Z' => byte - b'A',
-        b'a'..=b'z' => byte - b'a' + 26,
-        b'0'..=b'9' => byte - b'0' + 52,
-        b'+' => 62,
-        b'/' => 63,
-        _ => return None,
-    }))
-}
-
 /// Decodes strict Base64: padded, with no other characters and no leftover bits.
 pub(super) fn decode(text: &str) -> Option<Vec<u8>> {
-    if !text.len().is_multiple_of(4) {
-        return None;
-    }
-    let digits = text.strip_suffix("==").or_else(|| text.strip_suffix('=')).unwrap_or(text);
-    let sextets = digits.bytes().map(sextet).collect::<Option<Vec<u32>>>()?;
-    let (bytes, left) = unpack(&sextets)?;
-    (left == 0).then_some(bytes)
-}
-
-/// Returns the complete bytes and the leftover bits.
-fn unpack(sextets: &[u32]) -> Option<(Vec<u8>, u32)> {
-    let mut bytes = Vec::with_capacity(sextets.len() * 3 / 4);
-    let mut left = 0;
-    for chunk in sextets.chunks(4) {
-        let bits = chunk.iter().fold(0, |bits, six| bits << 6 | six) << (6 * (4 - chunk.len()));
-        let whole = match chunk.len() {
-            4 => 3,
-            3 => 2,
-            2 => 1,
-            _ => return None,
-        };
-        bytes.extend_from_slice(&bits.to_be_bytes()[1..=whole]);
-        left = bits & ((1 << (24 - 8 * whole as u32)) - 1);
-    }
-    Some((bytes, left))
-}
-
-/// Decodes like Ruby's `decode64`: skips unknown characters and stops at valid padding.
-fn decode_leniently(text: &str) -> Vec<u8> {
-    let mut sextets: Vec<u32> = vec![];
-    for byte in text.bytes() {
-        match sextet(byte) {
-            Some(six) => sextets.push(six),
-            None if byte == b'=' && sextets.len() % 4 >= 2 => break,
-            None => {}
-        }
-    }
-    if sextets.len() % 4 == 1 {
-        sextets.pop();
-    }
-    unpack(&sextets).map_or_default(|(bytes, _)| bytes)
+    let bytes = decode_leniently(text.as_bytes());
+    (encode(&bytes) == text).then_some(bytes)
 }
 
 fn decode_url_safe(text: &str) -> Option<Vec<u8>> {
@@ -150,7 +80,11 @@ pub(super) fn format(base64: &str, format: &Format) -> Result<String, Reason> {
     let text = match format.letter {
         's' => match String::from_utf8(bytes) {
             Ok(text) => text,
-            Err(error) if format.alt => return Ok(format.pad(&inspect_bytes(error.as_bytes()))),
+            Err(error) if format.alt => {
+                let mut inspected = String::new();
+                inspect_broken(error.as_bytes(), &mut inspected);
+                return Ok(format.pad(&inspected));
+            }
             Err(_) => return Err("the bytes are not UTF-8; use the format `%B`".into()),
         },
         'p' => return Ok(format!("Binary(\"{}\")", format.pad(base64))),
@@ -163,7 +97,7 @@ pub(super) fn format(base64: &str, format: &Format) -> Result<String, Reason> {
             lines
         }
         'B' => base64.to_owned(),
-        'u' => encode(&bytes, URL_SAFE, true),
+        'u' => base64.replace('+', "-").replace('/', "_"),
         't' => "Binary".to_owned(),
         'T' => "BINARY".to_owned(),
         _ => return format.no_such_letter("Binary", "bButTsp"),
@@ -174,20 +108,4 @@ pub(super) fn format(base64: &str, format: &Format) -> Result<String, Reason> {
         return Ok(format.pad(&inspected));
     }
     Ok(format.pad(&text))
-}
-
-/// Formats raw bytes like Ruby's `inspect`.
-fn inspect_bytes(bytes: &[u8]) -> String {
-    let mut out = String::from("\"");
-    for chunk in bytes.utf8_chunks() {
-        let mut text = String::new();
-        ruby_inspect(chunk.valid(), &mut text);
-        out.push_str(&text[1..text.len() - 1]);
-        for byte in chunk.invalid() {
-            // Writing to a string cannot fail.
-            let _ = write!(out, "\\x{byte:02X}");
-        }
-    }
-    out.push('"');
-    out
 }

@@ -174,7 +174,7 @@ pub(super) fn foreign_accepts(ty: &str, capsule: &str, value: &Value) -> Option<
     };
     let is_reference = capsule == REFERENCE || capsule == PASSED_REFERENCE;
     let is_type = capsule == TYPE || capsule == INFERRED_TYPE || is_reference;
-    let inner = ty.strip_prefix("Type[").and_then(|it| it.strip_suffix(']'));
+    let inner = ty.strip_circumfix("Type[", ']');
     let own = if is_reference { text.split('[').next() } else { Some(text) };
     match ty {
         _ if is_type && inner == own => Some(true),

@@ -9,7 +9,7 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use super::code::{INFERRED_TYPE, REFERENCE, TYPE};
 use super::semver::Version;
 use super::view::View;
-use super::{Field, PathStep, Pattern, Range, Type, build, timespan, timestamp};
+use super::{Field, PathStep, Range, Type, build, timespan, timestamp};
 
 static DATA_KEY: Type = Type::String(Range::ALL);
 static RICH_DATA_KEY: LazyLock<Type> = LazyLock::new(|| build::plain("RichDataKey"));
@@ -82,7 +82,9 @@ pub(super) fn allows(ty: &Type, value: &View<'_>) -> Option<bool> {
             values.iter().any(|v| v == text || *ignore_case && v.eq_ignore_ascii_case(text))
         }
         (Type::Pattern(patterns), _) if patterns.is_empty() => true,
-        (Type::Pattern(patterns), View::Text(text)) => matches_any(patterns, text)?,
+        (Type::Pattern(patterns), View::Text(text)) => {
+            crate::logic::any(patterns.iter().map(|pattern| pattern.try_match(text)))?
+        }
         (Type::Literal(_) | Type::Enum { .. } | Type::Pattern(_), _) => false,
         (Type::Timestamp(range), View::Timestamp(text)) => {
             timestamp::from_text(text).is_some_and(|t| range.contains(t))
@@ -96,18 +98,6 @@ pub(super) fn allows(ty: &Type, value: &View<'_>) -> Option<bool> {
         (Type::Iterable(element), value) => is_iterable(element.as_deref(), value),
         _ => true,
     })
-}
-
-fn matches_any(patterns: &[Pattern], text: &str) -> Option<bool> {
-    let mut answer = Some(false);
-    for pattern in patterns {
-        match pattern.try_match(text) {
-            Some(true) => return Some(true),
-            Some(false) => {}
-            None => answer = None,
-        }
-    }
-    answer
 }
 
 fn is_iterable(element: Option<&Type>, scalar: &View<'_>) -> bool {

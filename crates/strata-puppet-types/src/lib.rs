@@ -26,6 +26,7 @@ mod hint;
 mod infer;
 mod instance;
 mod integer;
+pub mod logic;
 mod mismatch;
 mod names;
 mod numeral;

@@ -18,7 +18,7 @@ pub(super) struct Numeral<'t> {
 impl<'t> Numeral<'t> {
     /// Splits off a leading `[+-]?\s*`.
     pub(super) fn new(text: &'t str) -> Option<Self> {
-        let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+        let unsigned = text.trim_prefix(['+', '-']);
         let digits = unsigned.trim_start_matches(SPACE);
         (!digits.is_empty() && text.len() <= MAX_LEN)
             .then_some(Self { negative: text.starts_with('-'), digits })
@@ -54,8 +54,7 @@ impl<'t> Numeral<'t> {
         };
         whole(integer)
             && fraction.is_none_or(is_digits)
-            && (exponent.is_empty()
-                || is_digits(exponent[1..].strip_prefix('-').unwrap_or(&exponent[1..])))
+            && (exponent.is_empty() || is_digits(exponent[1..].trim_prefix('-')))
     }
 }
 

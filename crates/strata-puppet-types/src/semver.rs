@@ -31,7 +31,7 @@ impl Version {
     /// Parses a version, allowing one trailing newline. The error describes the problem.
     pub fn parse(text: &str) -> Result<Self, &'static str> {
         const SHAPE: &str = "the string is not a version such as `1.2.3` or `1.2.3-rc.1+5`";
-        let text = text.strip_suffix('\n').unwrap_or(text);
+        let text = text.trim_suffix('\n');
         let (text, build) = match text.split_once('+') {
             Some((text, build)) => (text, Some(build)),
             None => (text, None),

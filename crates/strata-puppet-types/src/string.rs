@@ -1,6 +1,7 @@
 //! `String.new`.
 
 use dashu_int::IBig;
+use strata_ruby_text::case::{capitalize, downcase};
 use strata_ruby_text::{Pattern, format};
 use strata_value::Value;
 
@@ -214,14 +215,14 @@ fn text_by(text: &str, format: &Format) -> Result<String, Reason> {
         }
         'p' if format.alt => return Ok(format.pad(&double_quoted(text))),
         'p' => return Ok(format.pad(&single_quoted(text))),
-        'c' => capitalized(text),
+        'c' => capitalize(text),
         // Ruby's `split` drops trailing empty segments.
         'C' => {
             let segments = text.trim_end_matches("::").split("::");
-            segments.map(capitalized).collect::<Vec<_>>().join("::")
+            segments.map(capitalize).collect::<Vec<_>>().join("::")
         }
         'u' => text.to_uppercase(),
-        'd' => lower(text),
+        'd' => downcase(text),
         't' => text.trim_matches(|c: char| matches!(c, '\0' | '\t'..='\r' | ' ')).to_owned(),
         _ => return format.no_such_letter("String", "cCudspt"),
     };
@@ -230,22 +231,6 @@ fn text_by(text: &str, format: &Format) -> Result<String, Reason> {
     }
     format.check_for_ruby()?;
     Ok(format.pad(&changed))
-}
-
-/// Uppercases the first letter and lowercases the rest.
-fn capitalized(text: &str) -> String {
-    let mut chars = text.chars();
-    let mut first = chars.next().into_iter().flat_map(char::to_uppercase);
-    let head = first.next();
-    head.into_iter()
-        .chain(first.flat_map(char::to_lowercase))
-        .chain(lower(chars.as_str()).chars())
-        .collect()
-}
-
-/// Lowercases each character separately, like Ruby (no final sigma).
-fn lower(text: &str) -> String {
-    text.chars().flat_map(char::to_lowercase).collect()
 }
 
 fn regexp(source: &str, format: &Format) -> Result<String, Reason> {

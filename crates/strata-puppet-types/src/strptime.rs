@@ -180,7 +180,7 @@ impl Reader<'_> {
 
     fn sign(&mut self) -> i64 {
         let negative = self.rest.starts_with('-');
-        self.rest = self.rest.strip_prefix(['+', '-']).unwrap_or(self.rest);
+        self.rest = self.rest.trim_prefix(['+', '-']);
         if negative { -1 } else { 1 }
     }
 
@@ -215,8 +215,8 @@ impl Reader<'_> {
     fn half_of_day(&mut self) -> Option<()> {
         let afternoon = self.rest.starts_with(['p', 'P']);
         let rest = self.rest.strip_prefix(['a', 'A', 'p', 'P'])?;
-        let rest = rest.strip_prefix('.').unwrap_or(rest).strip_prefix(['m', 'M'])?;
-        self.rest = rest.strip_prefix('.').unwrap_or(rest);
+        let rest = rest.trim_prefix('.').strip_prefix(['m', 'M'])?;
+        self.rest = rest.trim_prefix('.');
         self.parsed.afternoon = Some(afternoon);
         Some(())
     }

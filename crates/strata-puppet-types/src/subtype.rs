@@ -5,6 +5,7 @@
 
 use strata_value::Value;
 
+use super::logic::{all, any};
 use super::{Aliases, Field, Range, Type, parse};
 
 impl Type {
@@ -66,7 +67,7 @@ impl Type {
     pub(super) fn described(&self) -> Option<Self> {
         match self {
             Self::Foreign(text) if text == "Type" => Some(Self::Any),
-            Self::Foreign(text) => parse(text.strip_prefix("Type[")?.strip_suffix(']')?).ok(),
+            Self::Foreign(text) => parse(text.strip_circumfix("Type[", ']')?).ok(),
             _ => None,
         }
     }
@@ -188,23 +189,7 @@ fn takes_string(ty: &Type, text: &str) -> Option<bool> {
     ty.test(&Value::string(text), &Aliases::default())
 }
 
-fn any(answers: impl Iterator<Item = Option<bool>>) -> Option<bool> {
-    all(answers.map(|answer| answer.map(|it| !it))).map(|it| !it)
-}
-
 fn covers<T: PartialOrd + Copy>(outer: Range<T>, inner: Range<T>) -> bool {
     let has_min = outer.min.is_none_or(|min| inner.min.is_some_and(|own| min <= own));
     has_min && outer.max.is_none_or(|max| inner.max.is_some_and(|own| own <= max))
-}
-
-fn all(answers: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
-    let mut result = Some(true);
-    for answer in answers {
-        match answer {
-            Some(false) => return Some(false),
-            Some(true) => {}
-            None => result = None,
-        }
-    }
-    result
 }

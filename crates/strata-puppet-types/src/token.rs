@@ -103,7 +103,7 @@ impl<'t> Lexer<'t> {
         let ends = |c: char| !(c.is_ascii_alphanumeric() || matches!(c, '_' | ':' | '-'));
         let word = &rest[..rest.find(ends).unwrap_or(rest.len())];
         let word = word.trim_end_matches(['-', ':']);
-        let segments = word.strip_prefix("::").unwrap_or(word);
+        let segments = word.trim_prefix("::");
         let first = segments.as_bytes().first().copied().unwrap_or(b':');
         let capital = first.is_ascii_uppercase();
         let valid = segments.split("::").all(|s| {

@@ -24,6 +24,7 @@
 use std::ops::Range;
 
 use hashbrown::{HashMap, HashSet};
+use strata_files::path::file_name;
 use strata_value::Key;
 pub use strata_value::secret_content::Tie;
 
@@ -169,7 +170,7 @@ impl Lead {
 
 /// Names a template by the stem of its file, because code often computes its module.
 pub(crate) fn port_of_template(name: &str) -> String {
-    let file = name.rsplit('/').next().unwrap_or(name);
+    let file = file_name(name);
     format!("/{}#", file.split('.').next().unwrap_or(file))
 }
 

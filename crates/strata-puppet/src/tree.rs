@@ -158,7 +158,7 @@ impl<'a> Expr<'a> {
 
     /// The text without a leading `::`.
     pub(crate) fn name(&self) -> &str {
-        self.text.strip_prefix("::").unwrap_or(&self.text)
+        self.text.trim_prefix("::")
     }
 
     pub(crate) fn string(&self) -> Option<&str> {

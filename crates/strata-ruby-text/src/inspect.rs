@@ -186,8 +186,6 @@ fn is_plain_symbol(name: &str) -> bool {
     let variable = ["@@", "@", "$"].into_iter().find_map(|sigil| name.strip_prefix(sigil));
     match variable {
         Some(name) => word(name),
-        None => {
-            word(name.strip_suffix(['?', '!', '=']).unwrap_or(name)) || OPERATORS.contains(&name)
-        }
+        None => word(name.trim_suffix(['?', '!', '='])) || OPERATORS.contains(&name),
     }
 }

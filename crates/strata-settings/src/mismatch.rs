@@ -3,10 +3,9 @@
 use std::fmt;
 
 use serde::de::{self, Expected, Unexpected};
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic, did_you_mean};
 use strata_value::{Origin, Path, Step};
-
-use crate::shared::span;
 
 const TYPE: Code = "settings-type";
 

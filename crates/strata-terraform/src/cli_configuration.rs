@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::SourceFile;
 use strata_syntax::schema::{Body, Schema};
-use strata_value::{Key, Value};
+use strata_value::Value;
 
 use crate::declarations::with_body;
 use crate::remote::comparable_host;
@@ -71,7 +71,7 @@ impl CliConfiguration {
 
 fn address_of_modules(host: &Body<'_>, file: &Arc<SourceFile>) -> Option<String> {
     let services = attribute(host, "services", file)?;
-    Some(services.as_map()?.get(Key::new("modules.v1"))?.as_str()?.to_owned())
+    Some(services.member("modules.v1")?.as_str()?.to_owned())
 }
 
 fn attribute(body: &Body<'_>, name: &'static str, file: &Arc<SourceFile>) -> Option<Value> {

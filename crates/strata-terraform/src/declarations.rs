@@ -294,7 +294,7 @@ pub(crate) fn stem(name: &str) -> Option<&str> {
     if name.starts_with('.') {
         return None;
     }
-    let name = name.strip_suffix(".json").unwrap_or(name);
+    let name = name.trim_suffix(".json");
     name.strip_suffix(".tf").or_else(|| name.strip_suffix(".tofu"))
 }
 

@@ -178,7 +178,7 @@ impl<'m> Assignments<'m> {
         for entry in
             others.into_iter().chain(var.iter().filter_map(|it| it.value.as_map()).flatten())
         {
-            let span = entry.value.origin().address().map_or(Span::NONE, Span::at);
+            let span = strata_codec::span(entry.value.origin());
             let assigned = Ok(Assigned { value: entry.value.clone(), span });
             all.set(&entry.key.to_string(), Setting { kind: "--var or --scope", span, assigned });
         }
@@ -206,7 +206,7 @@ impl<'m> Assignments<'m> {
         for Entry { key, value, .. } in values {
             let variable = self.variables.get(key.as_str().unwrap_or_default());
             if variable.is_some() || self.takes_any {
-                let span = value.origin().address().map_or(Span::NONE, Span::at);
+                let span = strata_codec::span(value.origin());
                 let assigned = passed(value, variable, &mut self.traces);
                 self.set(&key.to_string(), Setting { kind, span, assigned });
             }
@@ -226,7 +226,7 @@ impl<'m> Assignments<'m> {
                 Some(below) => self.traces.joined(&[&below.value, unknown]),
                 None => Value::dynamic().at(unknown.origin()),
             };
-            let span = unknown.origin().address().map_or(Span::NONE, Span::at);
+            let span = strata_codec::span(unknown.origin());
             self.set(&name, Setting { kind, span, assigned: Ok(Assigned { value, span }) });
         }
     }

@@ -30,14 +30,14 @@ impl InstalledModule {
         let read = || {
             let bytes = files.read(&path::join(root, MANIFEST), MAX_BYTES).ok()??;
             let manifest = strata_value::json::parse(str::from_utf8(&bytes).ok()?).ok()?;
-            let all = manifest.as_map()?.get(Key::new("Modules"))?.as_seq()?;
+            let all = manifest.member("Modules")?.as_seq()?;
             Some(all.iter().filter_map(Self::of_entry).collect())
         };
         read().unwrap_or_default()
     }
 
     fn of_entry(entry: &Value) -> Option<Self> {
-        let text = |name| entry.as_map()?.get(Key::new(name))?.as_str();
+        let text = |name| entry.member(name)?.as_str();
         let directory = path::clean(&text("Dir")?.replace('\\', "/"));
         if !directory.starts_with(".terraform/modules/") {
             return None;
@@ -76,7 +76,7 @@ pub fn called_directory(
 /// Leaves out what Terraform adds to a source as it is written.
 fn short_source(mut source: &str) -> String {
     for start in ["git::", "https://", "registry.terraform.io/", "registry.opentofu.org/"] {
-        source = source.strip_prefix(start).unwrap_or(source);
+        source = source.trim_prefix(start);
     }
     source.replace(".git", "")
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_value::{Key, Value};
+use strata_value::Value;
 
 use crate::{Item, ItemKind, Module};
 
@@ -29,7 +29,7 @@ impl Module {
                 all.map_or_default(|it| it.to_vec())
             };
             let address = |block: &Value, name: &str| {
-                Some(format!("{}{}", frame.prefix, member(block, name)?.as_str()?))
+                Some(format!("{}{}", frame.prefix, block.member(name)?.as_str()?))
             };
             for block in blocks("moved") {
                 let ends = address(&block, "from").zip(address(&block, "to"));
@@ -37,13 +37,13 @@ impl Module {
             }
             moves.imported.extend(blocks("import").iter().filter_map(|it| address(it, "to")));
             for block in blocks("removed") {
-                let destroys = member(&block, "lifecycle").and_then(|it| member(it, "destroy"));
+                let destroys = block.member("lifecycle").and_then(|it| it.member("destroy"));
                 if destroys.and_then(Value::as_bool) != Some(true) {
                     moves.forgotten.extend(address(&block, "from"));
                 }
             }
             for text in texts.values() {
-                let destroys = text.written.as_ref().and_then(|it| member(it, "destroy"));
+                let destroys = text.written.as_ref().and_then(|it| it.member("destroy"));
                 if let (Some(owner), Some(false)) = (&text.owner, destroys.and_then(Value::as_bool))
                 {
                     moves.kept.push(format!("{}{owner}", frame.prefix));
@@ -112,7 +112,7 @@ impl Moves {
 
     /// Whether a `moved` block names a resource or one of its instances.
     fn names(&self, address: &str) -> bool {
-        let resource = address.strip_suffix("[0]").unwrap_or(address);
+        let resource = address.trim_suffix("[0]");
         self.moved.iter().flatten().any(|end| rest_after(resource, end).is_some())
     }
 
@@ -139,8 +139,4 @@ fn step([from, to]: &[String; 2], address: &str) -> Option<String> {
 
 fn rest_after<'a>(start: &str, address: &'a str) -> Option<&'a str> {
     address.strip_prefix(start).filter(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-}
-
-fn member<'v>(block: &'v Value, name: &str) -> Option<&'v Value> {
-    block.as_map()?.get(Key::new(name))
 }

@@ -1,18 +1,11 @@
 //! Prints numbers by HCL's rules.
 
-use std::convert::Infallible;
-
-use strata_value::{BigNumber, Kind, Path, Value};
+use strata_value::{BigNumber, Kind, Value};
 
 /// Converts numbers so that they print with all their digits. In HCL, `1` equals `1.0`, and
 /// precision exceeds 64 bits.
 pub fn exact_numbers(value: &Value) -> Value {
-    let replaced: Result<Value, Infallible> =
-        value.replace_leaves(&mut |_: &Path, leaf| Ok(exact(leaf)));
-    match replaced {
-        Ok(value) => value,
-        Err(never) => match never {},
-    }
+    value.map_leaves(exact)
 }
 
 fn exact(value: &Value) -> Option<Value> {

@@ -186,8 +186,7 @@ impl<'c> Search<'c, '_> {
             trace.causes.into_iter().for_each(|cause| self.add(cause));
         } else {
             // An instance gets only its own entry of a map.
-            let key =
-                place.names.get(name).and_then(|it| it.as_map()?.get(Key::new("key"))?.as_str());
+            let key = place.names.get(name).and_then(|it| it.member("key")?.as_str());
             let path = Vec::from_iter(key.map(|it| Step::Key(Key::new(it))));
             self.queue.push_back((outside, switch, path));
         }

@@ -19,7 +19,7 @@ pub(crate) fn passed(
     variable: Option<&Variable>,
     traces: &mut Traces,
 ) -> Result<Assigned, Diagnostics> {
-    let span = value.origin().address().map_or(Span::NONE, Span::at);
+    let span = strata_codec::span(value.origin());
     let (plain, marks) = value.unmark_deep();
     let takes_text = variable.is_some_and(Variable::takes_text);
     let passed = match (variable, plain.as_str()) {

@@ -232,7 +232,7 @@ fn in_registry(address: &str, constraint: &str) -> Option<Package> {
 
 /// Spells the host of a registry in lower case, and without the default port.
 pub(crate) fn comparable_host(host: &str) -> String {
-    host.strip_suffix(":443").unwrap_or(host).to_lowercase()
+    host.trim_suffix(":443").to_lowercase()
 }
 
 fn on_web(address: &str, query: &str) -> Package {

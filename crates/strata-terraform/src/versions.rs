@@ -73,13 +73,13 @@ fn allows(condition: &str, version: &str) -> bool {
 
 impl<'v> Version<'v> {
     fn parse(text: &'v str) -> Option<Self> {
-        let text = text.strip_prefix('v').unwrap_or(text);
+        let text = text.trim_prefix('v');
         let (text, _build) = text.split_once('+').unwrap_or((text, ""));
         let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
         let (numbers, prerelease) = text.split_at(end);
         let numbers =
             numbers.split('.').map(|number| number.parse().ok()).collect::<Option<_>>()?;
-        Some(Self { numbers, prerelease: prerelease.strip_prefix('-').unwrap_or(prerelease) })
+        Some(Self { numbers, prerelease: prerelease.trim_prefix('-') })
     }
 
     fn number(&self, position: usize) -> u64 {

@@ -56,6 +56,11 @@ impl Key {
         ids.find(table.hasher.hash_one(text), same).map(|id| Self(*id))
     }
 
+    /// Interns a string in NFC, the form in which HCL compares names. See [`Value::text`].
+    pub fn text(text: &str) -> Self {
+        if text.is_ascii() { Self::new(text) } else { Self::of(&Value::text(text)) }
+    }
+
     /// Interns a value. An unmarked string gives the same key as [`Key::new`].
     pub fn of(value: &Value) -> Self {
         if let Some(text) = value.as_str() {

@@ -328,6 +328,11 @@ impl Value {
         }
     }
 
+    /// Returns the value for a key of an unmarked map or object.
+    pub fn member(&self, name: &str) -> Option<&Self> {
+        self.as_map()?.get(crate::Key::new(name))
+    }
+
     /// Whether the value or anything in it is marked, including keys. Takes constant time.
     #[inline]
     pub fn contains_marks(&self) -> bool {

@@ -47,6 +47,14 @@ impl Value {
         marks
     }
 
+    /// Like [`Value::replace_leaves`], for a `replace` that needs no path and cannot fail.
+    #[must_use]
+    pub fn map_leaves(&self, mut replace: impl FnMut(&Self) -> Option<Self>) -> Self {
+        let Ok(value) =
+            self.replace_leaves::<std::convert::Infallible>(&mut |_, leaf| Ok(replace(leaf)));
+        value
+    }
+
     /// Calls `replace` for each of [`Value::leaves`]. It returns a new value, or `None` to keep the
     /// leaf.
     ///

@@ -14,7 +14,7 @@ pub(super) fn split(written: &str) -> Option<(&str, Option<i64>)> {
     let mut host = written;
     let mut port = None;
     if let Some((before, number)) = split_port(host)
-        && let Some(inside) = before.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'))
+        && let Some(inside) = before.strip_circumfix('[', ']')
     {
         (host, port) = (inside, Some(number));
     }

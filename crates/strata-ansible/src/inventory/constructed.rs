@@ -1,6 +1,5 @@
 //! `plugin: constructed`, which makes variables and groups from the variables of the sources before it.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
@@ -155,9 +154,9 @@ impl<'p> Plugin<'p> {
         for entry in self.entries("compose") {
             let Some(value) = self.evaluate(&entry.value, scope)? else { continue };
             // A result is not evaluated again.
-            let Ok(value) = value.replace_leaves(&mut |_, leaf| {
+            let value = value.map_leaves(|leaf| {
                 let template = leaf.as_str().filter(|text| is_template(text));
-                Ok::<_, Infallible>(template.map(|text| tagged(UNSAFE, text)))
+                template.map(|text| tagged(UNSAFE, text))
             });
             entries.push(Entry { value: value.at(entry.value.origin()), ..entry.clone() });
         }

@@ -4,11 +4,12 @@ use std::mem;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use super::graph::UNGROUPED;
-use super::{GroupId, Inventory, Section, error, literal, span};
+use super::{GroupId, Inventory, Section, error, literal};
 use crate::jinja::is_template;
 use crate::store::loses_digits;
 

@@ -14,12 +14,13 @@ mod yaml;
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::{Map, Origin};
 
 use crate::config::Config;
 use crate::jinja::Templates;
-use crate::store::{Store, span};
+use crate::store::Store;
 
 pub(crate) use address::short_name;
 pub(crate) use guess::{looks_like_broken_inventory, looks_like_inventory};

@@ -146,7 +146,7 @@ fn glob_as_regex(glob: &str) -> String {
     let mut chars = glob.chars();
     while let Some(c) = chars.next() {
         let rest = chars.as_str();
-        let members = rest.strip_prefix('!').unwrap_or(rest);
+        let members = rest.trim_prefix('!');
         match c {
             '*' => regex.push_str(".*"),
             '?' => regex.push('.'),

@@ -114,8 +114,8 @@ pub(super) fn of_string(name: &str, text: &str, arguments: &Arguments<'_, '_>) -
             None => Value::int(-1),
         },
         ("count", [part]) => python::count(text.matches(part.as_str()?).count()),
-        ("removeprefix", [part]) => string(text.strip_prefix(part.as_str()?).unwrap_or(text)),
-        ("removesuffix", [part]) => string(text.strip_suffix(part.as_str()?).unwrap_or(text)),
+        ("removeprefix", [part]) => string(text.trim_prefix(part.as_str()?)),
+        ("removesuffix", [part]) => string(text.trim_suffix(part.as_str()?)),
         ("zfill", [width]) => {
             let width = usize::try_from(width.as_int()?).ok()?;
             limits::fits(width, 1)?;

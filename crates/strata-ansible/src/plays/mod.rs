@@ -183,7 +183,7 @@ fn without_repeats(levels: Vec<Level>) -> Vec<Level> {
 }
 
 pub(crate) fn member<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
-    map.as_map()?.get(Key::new(name)).filter(|value| !value.is_null())
+    map.member(name).filter(|value| !value.is_null())
 }
 
 /// Lists the members of a list, or else the value itself.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_files::path;
 use strata_value::{Key, Origin, Value};
@@ -16,7 +17,7 @@ use crate::config::Config;
 use crate::layers::{Layers, Level, Rank, variables_in};
 use crate::search::Search;
 use crate::shape::{self, TOP};
-use crate::store::{Content, span};
+use crate::store::Content;
 
 /// The most plays of one project. Imports with variables could multiply them without end.
 const MAX_PLAYS: usize = 20_000;

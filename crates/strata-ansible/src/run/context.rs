@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use strata_files::path;
+use strata_files::path::file_name;
 use strata_value::Value;
 
 use super::walk::{Turn, Walk};
-use crate::discover::file_name;
 use crate::jinja::{Binding, Evaluator, Recorder, Sketch, Syntax, Variables, is_template};
 use crate::search::Touched;
 use crate::shape::HOLE;

@@ -2,19 +2,20 @@
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::Span;
 use strata_files::path;
+use strata_files::path::file_name;
 use strata_value::{Key, Map, Marks, Value};
 
 use super::TaskFailure;
 use super::lines::{Line, add_new, lines_of};
 use super::walk::{Turn, Walk};
-use crate::discover::{file_name, files_below, is_jinja};
+use crate::discover::{files_below, is_jinja};
 use crate::jinja::record_pieces;
 use crate::jinja::{Page, Piece, Syntax, TemplateFile, is_template};
 use crate::plays::{Action, member};
 use crate::shape::{self, OR};
-use crate::store::span;
 
 /// The content of a larger file is unknown, and counts as unchanged.
 const MAX_BYTES: u64 = 64 << 20;

@@ -1,5 +1,6 @@
 //! The arguments that a task has on one host, for the tasks that write no file.
 
+use strata_codec::span;
 use strata_diagnostics::Span;
 use strata_value::{Entry, Key, Map, Marks, Value};
 
@@ -7,7 +8,6 @@ use super::lines::lines_of;
 use super::walk::{Turn, Walk};
 use crate::jinja::record_pieces;
 use crate::plays::{is_keyword, member};
-use crate::store::span;
 
 /// These keywords say nothing about a host that the arguments do not show.
 const WITHOUT_EFFECT: [&str; 6] = ["args", "module_defaults", "name", "no_log", "tags", "vars"];
@@ -105,19 +105,16 @@ impl Walk<'_> {
     }
 
     fn partly_known(&self, name: &str, written: &Value, turn: &Turn) -> Value {
-        let Ok(value) = written.replace_leaves::<std::convert::Infallible>(&mut |_, leaf| {
-            Ok(crate::tagged::as_data(leaf).or_else(|| self.known(leaf, turn)).or_else(|| {
-                let pieces = self.page_of_string(leaf, turn).pieces;
-                record_pieces(self.tasks.project.trail(), name, &pieces);
-                let lines = lines_of(&pieces, false);
-                let text = Value::string(lines.iter().map(|line| &*line.shown).collect::<String>());
-                Some(if lines.iter().any(|it| it.secret.is_some()) {
-                    text.marked(Marks::SENSITIVE)
-                } else {
-                    text
-                })
-            }))
-        });
-        value
+        written.map_leaves(|leaf| {
+            if let Some(known) = crate::tagged::as_data(leaf).or_else(|| self.known(leaf, turn)) {
+                return Some(known);
+            }
+            let pieces = self.page_of_string(leaf, turn).pieces;
+            record_pieces(self.tasks.project.trail(), name, &pieces);
+            let lines = lines_of(&pieces, false);
+            let text = Value::string(lines.iter().map(|line| &*line.shown).collect::<String>());
+            let has_secret = lines.iter().any(|line| line.secret.is_some());
+            Some(if has_secret { text.marked(Marks::SENSITIVE) } else { text })
+        })
     }
 }

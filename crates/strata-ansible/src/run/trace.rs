@@ -210,7 +210,7 @@ impl Walk<'_> {
         {
             traced.add(
                 "name",
-                digest(&found.files.first().map(|it| crate::discover::file_name(it))),
+                digest(&found.files.first().map(|it| strata_files::path::file_name(it))),
                 0,
             );
         }

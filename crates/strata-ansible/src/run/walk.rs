@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 
+use strata_codec::span;
 use strata_diagnostics::{Span, Work};
 use strata_value::{Key, Value};
 
@@ -12,7 +13,6 @@ use crate::jinja::{Binding, Evaluator, Failure, Record, digest, is_template, sha
 use crate::plays::{Action, Play, Step, is_keyword, member};
 use crate::shape;
 use crate::stack::Mode;
-use crate::store::span;
 
 /// The most times that one task runs on a host. A longer loop is unknown.
 const MAX_TURNS: usize = 5_000;

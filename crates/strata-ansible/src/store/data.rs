@@ -61,7 +61,7 @@ pub(super) fn is_sops(bytes: &[u8]) -> bool {
         return false;
     }
     let file = SourceFile::without_place("", text.into());
-    let Ok(root) = parse(&file, false, &mut Diagnostics::new()) else { return false };
+    let Ok(root) = parse(&file, &mut Diagnostics::new()) else { return false };
     let metadata = root.as_map().and_then(|root| root.get("sops".into())?.as_map());
     metadata.is_some_and(|metadata| metadata.get("mac".into()).is_some())
 }

@@ -274,7 +274,7 @@ impl Files {
 
     /// Returns the name that this process has for a resolved path.
     pub(crate) fn on_disk(&self, path: &Path) -> PathBuf {
-        self.root.join(path.strip_prefix("/").unwrap_or(path))
+        self.root.join(path.trim_prefix("/"))
     }
 
     /// Returns the paths that the plan has changed so far, at or below a resolved directory.

@@ -211,7 +211,7 @@ impl RecordFile {
 }
 
 fn file_name(owner: &OwnerName) -> String {
-    format!("{}.jsonl", &diff::sha256_of(&json_line(owner))[..32])
+    format!("{}.jsonl", &diff::sha256_of(json_line(owner))[..32])
 }
 
 /// It is empty for a path that is not UTF-8, which is then not remembered.

@@ -61,7 +61,7 @@ fn digest_without(
     }
     let mut listing = Vec::new();
     while let Some(entry) = pending.pop() {
-        let name = entry.path.strip_prefix(top).unwrap_or(&entry.path);
+        let name = entry.path.trim_prefix(top);
         listing.extend(name.as_os_str().as_bytes());
         if entry.is_directory() {
             let contents = host.files.list(&entry.path)?.into_iter();

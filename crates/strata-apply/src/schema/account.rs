@@ -216,7 +216,7 @@ pub(crate) fn is_number(text: &str) -> bool {
 
 /// A name must not read as an option, an id or a relative path. Samba's machines end in `$`.
 fn is_name(name: &str) -> bool {
-    let stem = name.strip_suffix('$').unwrap_or(name);
+    let stem = name.trim_suffix('$');
     stem.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_')
         && stem.chars().all(|c| c.is_ascii_alphanumeric() || "._@-".contains(c))
         && name.len() <= MAX_NAME_BYTES

@@ -80,7 +80,7 @@ impl Walk<'_> {
 
     /// Returns whether the entry stays.
     fn entry(&mut self, host: &mut Host, entry: &Entry) -> Result<bool> {
-        let relative = entry.path.strip_prefix(&self.top).unwrap_or(&entry.path);
+        let relative = entry.path.trim_prefix(&self.top);
         if self.sweep.own.contains(relative) && entry.is_directory() {
             self.directory(host, &entry.path)?;
             return Ok(true);
@@ -113,7 +113,7 @@ impl Walk<'_> {
         }
         self.change.steps.push(Box::new(give_away(host, entry, old, new)?));
         self.adopted += 1;
-        self.original.add(entry.path.strip_prefix(&self.top).unwrap_or(&entry.path), old, new);
+        self.original.add(entry.path.trim_prefix(&self.top), old, new);
         Ok(())
     }
 

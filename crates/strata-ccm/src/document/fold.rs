@@ -1,10 +1,10 @@
 //! Normalizes numbers the way CCM does when it reads a document.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::{Entry, Kind, Map, Seq, Value};
 
 use super::DOCUMENT;
-use crate::message::span;
 
 /// 2^63, the smallest positive float that overflows `i64`.
 const LIMIT: f64 = 9_223_372_036_854_775_808.0;

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_expr::{Environment, ExprError, FieldReads, Reference};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
@@ -10,7 +11,6 @@ use super::explain::{LevelReport, OrderEntry, Outcome};
 use super::{PLACEHOLDER, fact_names, hierarchy_error};
 use crate::environment::Scope;
 use crate::interpolate::Template;
-use crate::message::span;
 
 /// How the selected sections are merged over the data.
 #[derive(Clone, Debug, PartialEq, Eq)]

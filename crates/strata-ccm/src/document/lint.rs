@@ -1,5 +1,6 @@
 //! Finds the [slips](super::slips) in a document, and warns about what is only probably wrong.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
 use strata_value::{Entry, Key, Kind, Map, Value};
 
@@ -7,7 +8,7 @@ use super::hierarchy::Hierarchy;
 use super::reference::Search;
 use super::{KEY, NUMBER, SECTION};
 use crate::interpolate::may_hold_expression;
-use crate::message::{Locator, span};
+use crate::message::Locator;
 
 /// The unused-section check is skipped, with a note, above this many (section, level) pairs.
 const MAX_PAIRS: usize = 100_000;
@@ -138,7 +139,7 @@ pub(super) fn misspelled_hierarchy(root: &Map) -> Option<Diagnostic> {
     let is_meant = |entry: &&Entry| {
         let name = entry.key.as_str().unwrap_or_default();
         // Without `overrides`, an order has nothing to select.
-        let order = entry.value.as_map().and_then(|map| map.get(Key::new("order")));
+        let order = entry.value.member("order");
         let has_order = has_overrides
             && order.and_then(Value::as_seq).is_some_and(|list| list.iter().any(has_expression))
             && !["data", "overrides", "ccm"].contains(&name);

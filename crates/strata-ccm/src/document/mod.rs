@@ -39,10 +39,9 @@ mod rules;
 pub(crate) mod slips;
 mod ungathered;
 
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic};
 use strata_value::Origin;
-
-use crate::message::span;
 
 pub use env::{Quoting, env};
 pub use explain::{LevelReport, OrderEntry, Outcome, Trace};

@@ -1,12 +1,11 @@
 //! Parses documents and data files.
 
-use strata_codec::{Comments, Limits, json, yaml};
+use strata_codec::{Comments, Limits, json, span, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::Value;
 
 use super::fold::{Numbers, fold};
 use super::{DOCUMENT, slips};
-use crate::message::span;
 
 pub(super) struct Parsed {
     /// A map with string keys and normalized numbers.

@@ -3,11 +3,11 @@
 //! The checks of a document report a slip as an error. `resolve` and lookups give CCM's result, so
 //! they get it as a warning.
 
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceFile};
 use strata_value::{Value, secret_content};
 
 use super::ENCRYPTED;
-use crate::message::span;
 
 /// Returns the findings with each slip as a warning.
 pub(crate) fn as_warnings(findings: &Diagnostics) -> Diagnostics {

@@ -3,6 +3,7 @@
 //! A level without its fact is skipped, and `lookup` in a value gives an empty string. That is wrong
 //! for a built-in fact, because a run on the host itself would have it.
 
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_expr::{FieldRead, FieldReads};
 use strata_value::{Key, Map, Origin, Path, Value};
@@ -12,7 +13,6 @@ use super::hierarchy::Level;
 use super::{Document, Outcome};
 use crate::environment::{Environment, Scope};
 use crate::interpolate::Template;
-use crate::message::span;
 
 /// `docs/messages/facts.md` explains it.
 const NOT_GATHERED: Code = "facts-not-gathered";

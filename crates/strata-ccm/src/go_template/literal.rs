@@ -44,7 +44,7 @@ fn quoted_content(text: &str) -> Option<&str> {
 
 /// Reads the number at the start of `text`. Returns it with its length in the source.
 pub(super) fn number(text: &str) -> Result<(Value, usize)> {
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     let is_hexadecimal = unsigned.starts_with("0x") || unsigned.starts_with("0X");
     let exponents = if is_hexadecimal { ['p', 'P'] } else { ['e', 'E'] };
     let mut length = text.len() - unsigned.len();
@@ -66,7 +66,7 @@ pub(super) fn number(text: &str) -> Result<(Value, usize)> {
 
 /// Parses an integer whose prefix selects the base (`strconv.ParseInt(text, 0, 64)`).
 pub(super) fn parse_int(text: &str) -> Option<i64> {
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     let (radix, digits) = match unsigned.as_bytes() {
         [b'0', b'x' | b'X', ..] => (16, &unsigned[2..]),
         [b'0', b'o' | b'O', ..] => (8, &unsigned[2..]),

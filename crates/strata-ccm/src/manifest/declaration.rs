@@ -1,5 +1,6 @@
 //! Renders the properties of a resource that the caller validates.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_expr::FieldSource;
 use strata_value::{Entry, Key, Map, Origin, Value};
@@ -11,7 +12,7 @@ use super::{ResourceKind, key_text, resource_error};
 use crate::document::fact_names::Use;
 use crate::environment::{Environment, Scope};
 use crate::interpolate::{Condition, Template, may_hold_expression};
-use crate::message::{Locator, Unmarked, span};
+use crate::message::{Locator, Unmarked};
 
 /// A resource of any kind, with its defaults.
 #[derive(Clone, Debug)]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use strata_codec::{Limits, yaml};
+use strata_codec::{Limits, span, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::Value;
 
@@ -11,7 +11,6 @@ use super::{JET_FILE, resource_error};
 use crate::document::slips;
 use crate::environment::Environment;
 use crate::jet::{Delimiters, Template};
-use crate::message::span;
 
 /// Renders the file and parses the result as YAML. Also returns the rendered source, for locations.
 pub(super) fn resources(

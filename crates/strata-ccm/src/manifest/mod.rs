@@ -47,10 +47,9 @@ mod template;
 
 use std::borrow::Cow;
 
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic};
 use strata_value::{Key, KeyName, Origin};
-
-use crate::message::span;
 
 pub use crate::functions::scaffold::Scaffold;
 pub use data_keys::DataKeys;

@@ -1,12 +1,13 @@
 //! Reads a manifest's top-level sections.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_value::{Key, Map, Origin, Value};
 
 use super::field::Field;
 use super::{decode, key_text, lint, structure_error};
 use crate::document::Document;
-use crate::message::{Locator, span};
+use crate::message::Locator;
 
 /// A manifest, read once and rendered for any number of hosts.
 #[derive(Debug)]

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_expr::missing::{Missing, StandIn};
 use strata_merge::NoLog;
@@ -16,7 +17,7 @@ use super::template::Renderer;
 use super::{check, jet_file, lint, structure_error};
 use crate::document::{Document, REFERENCE, put_over, refuse_ciphertext};
 use crate::environment::Environment;
-use crate::message::{Locator, span};
+use crate::message::Locator;
 
 /// A manifest rendered for one host.
 #[derive(Clone, Debug)]

@@ -11,7 +11,7 @@ use crate::number;
 /// A leading zero means octal, as in Ruby's `Integer()`. A whole float becomes an integer, and an
 /// overflowing one becomes infinity.
 pub(super) fn read(text: &str) -> Option<Value> {
-    let unsigned = text.strip_prefix('-').unwrap_or(text);
+    let unsigned = text.trim_prefix('-');
     let sign = &text[..text.len() - unsigned.len()];
     if text.contains(['.', 'e', 'E']) {
         return is_float(unsigned).then(|| text.parse().ok()).flatten().and_then(whole_or_float);
@@ -37,7 +37,7 @@ fn is_float(unsigned: &str) -> bool {
         Some((whole, fraction)) => (whole.is_empty() || digits(whole)) && digits(fraction),
         None => digits(mantissa),
     };
-    mantissa_fits && exponent.is_none_or(|e| digits(e.strip_prefix(['+', '-']).unwrap_or(e)))
+    mantissa_fits && exponent.is_none_or(|e| digits(e.trim_prefix(['+', '-'])))
 }
 
 #[expect(clippy::float_cmp, reason = "testing for a whole number needs an exact comparison")]

@@ -38,7 +38,7 @@ fn number(text: &str) -> Result<Scalar<'_>, ScalarError> {
     if let Some(hex) = text.strip_prefix("0x") {
         return integer(text, hex, 16);
     }
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     if !unsigned.is_empty() && unsigned.bytes().all(|b| b.is_ascii_digit()) {
         return to_integer(text, 10);
     }
@@ -88,7 +88,7 @@ fn is_float(unsigned: &str) -> bool {
         None => (unsigned, None),
     };
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let exponent_fits = exponent.is_none_or(|e| is_digits(e.strip_prefix(['+', '-']).unwrap_or(e)));
+    let exponent_fits = exponent.is_none_or(|e| is_digits(e.trim_prefix(['+', '-'])));
     let mantissa_fits = if whole.is_empty() {
         is_digits(fraction)
     } else {

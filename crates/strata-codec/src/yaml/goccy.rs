@@ -36,7 +36,7 @@ fn special_float(text: &str) -> Option<Scalar<'static>> {
 /// bits.
 fn number(text: &str) -> Option<Scalar<'static>> {
     let is_negative = text.starts_with('-');
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     let clean;
     let digits = if unsigned.contains('_') {
         clean = unsigned.replace('_', "");

@@ -40,7 +40,7 @@ fn number(text: &str) -> Option<Scalar<'static>> {
 
 /// Parses an integer of up to 64 bits whose leading zero announces its base.
 fn with_base(text: &str) -> Option<Scalar<'static>> {
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     let after_zero = unsigned.strip_prefix('0')?;
     let (radix, digits) = match after_zero.split_at_checked(1)? {
         ("x" | "X", digits) => (16, digits),

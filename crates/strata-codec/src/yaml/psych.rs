@@ -96,7 +96,7 @@ fn symbol(name: &str) -> &str {
     if let Some(quote) = name.chars().next().filter(|c| matches!(c, '"' | '\''))
         && let Some((inner, _)) = name[1..].rsplit_once(quote)
     {
-        return inner.strip_prefix(':').unwrap_or(inner);
+        return inner.trim_prefix(':');
     }
     name
 }
@@ -140,7 +140,7 @@ fn is_time(text: &str) -> bool {
     if text.len() < 16 {
         return false;
     }
-    let mut c = Cursor(text.strip_prefix('-').unwrap_or(text).as_bytes());
+    let mut c = Cursor(text.trim_prefix('-').as_bytes());
     c.digits(4, 4)
         && c.byte(b'-')
         && c.digits(1, 2)

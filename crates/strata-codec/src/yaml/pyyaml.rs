@@ -43,7 +43,7 @@ fn is_decimal(text: &str) -> bool {
 }
 
 fn number(text: &str) -> Result<Scalar<'_>, ScalarError> {
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     let sign = &text[..text.len() - unsigned.len()];
     if unsigned.contains(':') {
         return Ok(base_60(sign, unsigned).unwrap_or(Scalar::Text(text)));

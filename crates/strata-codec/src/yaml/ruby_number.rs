@@ -8,7 +8,7 @@ use crate::number::{self, NumberLimit};
 
 /// Resolves a number, or falls back to a string.
 pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, ScalarError> {
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     match unsigned.bytes().next() {
         Some(b'0'..=b'9' | b'.') => {}
         _ => return Ok(Scalar::Text(text)),

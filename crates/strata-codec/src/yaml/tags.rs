@@ -1,7 +1,7 @@
 //! Tags.
 
 use strata_diagnostics::Diagnostic;
-use strata_value::{BigNumber, Capsule, CapsuleData, Kind, Value};
+use strata_value::{BigNumber, Capsule, CapsuleData, Kind, Value, base64};
 
 use super::{Flavor, cty, goccy, pyyaml, scalar::Scalar};
 use crate::source::{ReadError, Source};
@@ -258,7 +258,7 @@ pub(super) fn mapping(tag: &Tag, flavor: Flavor, source: Source<'_>) -> Result<S
 
 /// Decodes Base64 to a string if the result is ASCII, and otherwise to bytes, as Puppet does.
 fn bytes(text: &str) -> Value {
-    let bytes = decode_base64(text);
+    let bytes = base64::decode_leniently(text.as_bytes());
     match String::from_utf8(bytes) {
         Ok(text) if text.is_ascii() => Value::string(text),
         Ok(text) => raw(text.into_bytes()),
@@ -267,7 +267,7 @@ fn bytes(text: &str) -> Value {
 }
 
 pub(super) fn binary(text: &str) -> Value {
-    raw(decode_base64(text))
+    raw(base64::decode_leniently(text.as_bytes()))
 }
 
 fn raw(bytes: Vec<u8>) -> Value {
@@ -295,50 +295,5 @@ fn ruby_float(scalar: Scalar<'_>) -> Option<f64> {
         | Scalar::Symbol(_)
         | Scalar::Time(_)
         | Scalar::Timestamp(_) => None,
-    }
-}
-
-/// Decodes like Ruby's `unpack("m")`, which skips invalid characters and stops at padding.
-fn decode_base64(text: &str) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(text.len() / 4 * 3 + 3);
-    let mut bits = 0u32;
-    let mut count = 0;
-    for byte in text.bytes() {
-        let digit = match byte {
-            b'A'..=b'Z' => byte - b'A',
-            b'a'..=b'z' => byte - b'a' + 26,
-            b'0'..=b'9' => byte - b'0' + 52,
-            b'+' => 62,
-            b'/' => 63,
-            b'=' if count >= 2 => break,
-            _ => continue,
-        };
-        bits = bits << 6 | u32::from(digit);
-        count += 1;
-        if count == 4 {
-            bytes.extend_from_slice(&bits.to_be_bytes()[1..]);
-            (bits, count) = (0, 0);
-        }
-    }
-    match count {
-        2 => bytes.push((bits >> 4) as u8),
-        3 => bytes.extend_from_slice(&((bits >> 2) as u16).to_be_bytes()),
-        _ => {}
-    }
-    bytes
-}
-
-#[cfg(test)]
-mod tests {
-    use super::decode_base64;
-
-    #[test]
-    fn base64_skips_noise_and_stops_at_padding() {
-        assert_eq!(decode_base64("aGVsbG8="), b"hello");
-        assert_eq!(decode_base64("aGVs\nbG8=\n"), b"hello");
-        assert_eq!(decode_base64("/wD+"), [0xFF, 0, 0xFE]);
-        assert_eq!(decode_base64("aGk"), b"hi");
-        assert_eq!(decode_base64("a"), b"");
-        assert_eq!(decode_base64(""), b"");
     }
 }

@@ -187,7 +187,7 @@ fn string(text: &str, indent: usize, out: &mut String) {
     };
     out.push('|');
     out.push_str(chomping);
-    for line in text.strip_suffix('\n').unwrap_or(text).split('\n') {
+    for line in text.trim_suffix('\n').split('\n') {
         out.push('\n');
         if !line.is_empty() {
             out.push_str(&"  ".repeat(indent.max(1)));

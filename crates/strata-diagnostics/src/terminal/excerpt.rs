@@ -99,7 +99,7 @@ fn token_len(text: &str) -> usize {
             _ => {}
         }
     }
-    text.strip_suffix(':').unwrap_or(text).len().max(first.len_utf8())
+    text.trim_suffix(':').len().max(first.len_utf8())
 }
 
 /// A run of lines from one file.

@@ -2,7 +2,7 @@
 
 use strata_value::{Key, Map, Value};
 
-use super::schema::{Place, Shape, get};
+use super::schema::{Place, Shape};
 
 /// The properties of a body that are not what [`Place::labels`] takes them for.
 ///
@@ -17,7 +17,7 @@ pub(super) struct Hints {
 impl Hints {
     /// Returns `None` for any other comment.
     pub(super) fn read(comment: &Value) -> Option<Self> {
-        let (attributes, blocks) = (get(comment, "attributes"), get(comment, "blocks"));
+        let (attributes, blocks) = (comment.member("attributes"), comment.member("blocks"));
         let count = attributes.iter().chain(&blocks).count();
         let mut hints = Self::default();
         if let Some(attributes) = attributes {

@@ -80,7 +80,7 @@ impl Conversion {
     /// Takes the blocks of resources from the output of `terraform providers schema -json`. Returns
     /// `None` if the value is something else.
     pub fn providers(self, schemas: &Value) -> Option<Self> {
-        let providers = get(schemas, "provider_schemas").filter(|it| it.as_map().is_some())?;
+        let providers = schemas.member("provider_schemas").filter(|it| it.as_map().is_some())?;
         Some(Self { providers: Some(providers.clone()), ..self })
     }
 
@@ -112,14 +112,15 @@ impl Conversion {
             "ephemeral" => "ephemeral_resource_schemas",
             "provider" => {
                 let is_named = |address: Key| address.to_string().rsplit('/').next() == Some(label);
-                return get(
-                    get(&providers.find(|it| is_named(it.key))?.value, "provider")?,
-                    "block",
-                );
+                return providers
+                    .find(|it| is_named(it.key))?
+                    .value
+                    .member("provider")?
+                    .member("block");
             }
             _ => return None,
         };
-        providers.find_map(|it| get(get(get(&it.value, section)?, label)?, "block"))
+        providers.find_map(|it| it.value.member(section)?.member(label)?.member("block"))
     }
 }
 
@@ -239,7 +240,7 @@ impl<'c> Place<'c> {
             (Entry::Attribute(_), _) => None,
             (Entry::Foreign, _) => match self.provided {
                 Some(schema) if objects_type(schema, name).is_none() => {
-                    let mode = get(get(get(schema, "block_types")?, name)?, "nesting_mode");
+                    let mode = schema.member("block_types")?.member(name)?.member("nesting_mode");
                     Some(usize::from(mode.and_then(Value::as_str) == Some("map")))
                 }
                 _ => (shape == Shape::Array(true)).then_some(0),
@@ -293,7 +294,7 @@ impl<'c> Place<'c> {
     }
 
     fn nested(self, name: &str) -> Option<&'c Value> {
-        get(get(get(self.provided?, "block_types")?, name)?, "block")
+        self.provided?.member("block_types")?.member(name)?.member("block")
     }
 }
 
@@ -306,14 +307,10 @@ fn objects_type<'v>(schema: &'v Value, name: &str) -> Option<&'v Value> {
         [kind, argument] if kinds.contains(&kind.as_str()?) => Some(argument),
         _ => None,
     };
-    let ty = get(get(get(schema, "attributes")?, name)?, "type")?;
+    let ty = schema.member("attributes")?.member(name)?.member("type")?;
     argument(argument(ty, &["list", "set"])?, &["object"])
 }
 
 fn has_word(words: &str, word: &str) -> bool {
     words.split(' ').any(|it| it == word)
-}
-
-pub(super) fn get<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {
-    value.as_map()?.get(Key::new(name))
 }

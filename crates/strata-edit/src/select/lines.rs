@@ -38,7 +38,7 @@ impl Outline {
     /// Returns the offset of the next line ending.
     pub(super) fn line_end(&self, at: usize) -> usize {
         let line = self.text()[at..].split('\n').next().unwrap_or_default();
-        at + line.strip_suffix('\r').unwrap_or(line).len()
+        at + line.trim_suffix('\r').len()
     }
 
     /// Returns the start of the line before the one that starts here.

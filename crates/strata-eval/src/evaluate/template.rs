@@ -161,9 +161,6 @@ fn unknown_text(prefix: &str) -> Value {
     if prefix.is_empty() {
         return value;
     }
-    let mut end = prefix.len().min(MAX_PREFIX);
-    while !prefix.is_char_boundary(end) {
-        end -= 1;
-    }
+    let end = prefix.floor_char_boundary(MAX_PREFIX);
     value.refine().string_prefix(&prefix[..end]).finish().unwrap_or(value)
 }

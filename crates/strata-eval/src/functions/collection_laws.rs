@@ -58,7 +58,7 @@ fn keys_are_sorted_and_the_last_duplicate_wins() {
     let keys: Vec<String> =
         merged.as_map().expect("an object").iter().map(|e| e.key.to_string()).collect();
     assert_eq!(keys, ["a", "b", "z"]);
-    assert_eq!(merged.as_map().and_then(|map| map.get(Key::new("b"))), Some(&Value::int(2)));
+    assert_eq!(merged.member("b"), Some(&Value::int(2)));
 }
 
 #[test]

@@ -86,7 +86,7 @@ impl<'t> Records<'t> {
         } else {
             (std::mem::take(&mut self.rest), false)
         };
-        Some(Line { text: text.strip_suffix('\r').unwrap_or(text), ended })
+        Some(Line { text: text.trim_suffix('\r'), ended })
     }
 
     /// Skips empty lines.

@@ -59,7 +59,7 @@ fn parse_int(args: &[Value]) -> Result<Value, FunctionError> {
 }
 
 fn integer(text: &str, base: u32) -> Option<IBig> {
-    let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
+    let digits = text.trim_prefix(['-', '+']);
     if digits.is_empty() {
         return None;
     }

@@ -131,7 +131,7 @@ fn length(args: &[Value]) -> Result<Value, FunctionError> {
 
 /// A substring between slashes, such as `/[0-9]+/`, is a pattern.
 fn replace(args: &[Value]) -> Result<Value, FunctionError> {
-    let pattern = text(args, 1)?.strip_prefix('/').and_then(|rest| rest.strip_suffix('/'));
+    let pattern = text(args, 1)?.strip_circumfix('/', '/');
     match pattern {
         Some(pattern) => regex_replace(&[args[0].clone(), Value::string(pattern), args[2].clone()]),
         None => join::replace(args),

@@ -62,7 +62,7 @@ impl Compiler<'_> {
     ) -> (Step, usize) {
         let taken = match step {
             ast::Step::Attribute(name) => {
-                return (Step::Attribute(normalized_name(name.text())), 0);
+                return (Step::Attribute(Key::text(name.text())), 0);
             }
             ast::Step::LegacyIndex(number) => {
                 let step = match Value::parse_number(number.text()).ok() {
@@ -102,14 +102,5 @@ impl Compiler<'_> {
         let mut span = marker;
         span.end = self.code.steps(steps).last().map_or(span.end, |(_, last)| last.end);
         Step::Splat { each: self.push(Instruction::Path { base, steps }, span), slot }
-    }
-}
-
-/// Interns a name in NFC, the form in which HCL compares strings.
-fn normalized_name(name: &str) -> Key {
-    if name.is_ascii() {
-        Key::new(name)
-    } else {
-        Key::new(Value::text(name).as_str().unwrap_or(name))
     }
 }

@@ -67,7 +67,7 @@ impl Test {
             .find_map(|(sign, operator)| Some((*operator, text.strip_prefix(sign)?)))
             .unwrap_or((Operator::Exists, text));
         let operand = operand.trim_matches(|c: char| c <= ' ');
-        let operand = match operand.strip_prefix('"').and_then(|inner| inner.strip_suffix('"')) {
+        let operand = match operand.strip_circumfix('"', '"') {
             Some(inner) if escapes => unescaped(inner).into(),
             Some(inner) => inner.into(),
             None => operand.into(),

@@ -9,9 +9,9 @@ use strata_go::strconv::{FloatFormat, format_float};
 ///
 /// As in the reference, decoding stops at the first error, and a lone surrogate becomes U+FFFD.
 pub(super) fn unquoted(raw: &str) -> Cow<'_, str> {
-    let inner = raw.strip_prefix('"').unwrap_or(raw);
+    let inner = raw.trim_prefix('"');
     // An unterminated string has no closing quote.
-    let inner = inner.strip_suffix('"').unwrap_or(inner);
+    let inner = inner.trim_suffix('"');
     if inner.contains('\\') { unescaped(inner).into() } else { inner.into() }
 }
 
@@ -47,7 +47,7 @@ pub(super) fn unescaped(text: &str) -> String {
         });
     }
     // Skipping four bytes after `\u` may have split a character.
-    String::from_utf8(out).unwrap_or_else(|e| String::from_utf8_lossy(e.as_bytes()).into_owned())
+    String::from_utf8_lossy_owned(out)
 }
 
 /// Decodes the digits of a `\u` escape at `at`. Returns the character and the offset after it.
@@ -89,7 +89,7 @@ pub(super) fn parse_number(text: &str) -> f64 {
 
 /// Keeps integers as written and prints other numbers in plain decimal.
 pub(super) fn number_text(raw: &str) -> String {
-    if raw.strip_prefix('-').unwrap_or(raw).bytes().all(|c| c.is_ascii_digit()) {
+    if raw.trim_prefix('-').bytes().all(|c| c.is_ascii_digit()) {
         return raw.to_owned();
     }
     format_float(parse_number(raw), FloatFormat::Fixed)

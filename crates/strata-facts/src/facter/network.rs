@@ -23,7 +23,7 @@ pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
     let primary = primary.map_or("", |address| text(address, "interface"));
     let of_primary = |name: &str| {
         let interface = interfaces.iter().find(|(interface, _)| *interface == primary);
-        let value = interface.and_then(|(_, interface)| interface.as_map()?.get(Key::new(name)));
+        let value = interface.and_then(|(_, interface)| interface.member(name));
         value.cloned().unwrap_or(Value::NULL)
     };
     let networking = [

@@ -64,7 +64,7 @@ fn invalid_element(message: &str, element: &Value) -> Diagnostics {
 }
 
 fn span_of(element: &Value) -> Span {
-    element.origin().address().map_or(Span::NONE, Span::at)
+    strata_codec::span(element.origin())
 }
 
 /// Reads a list with one element per host.

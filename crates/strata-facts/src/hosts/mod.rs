@@ -115,7 +115,7 @@ pub fn read_document(file: &SourceFile, flavor: Flavor) -> Result<Document, Diag
         // goccy rejects duplicate keys.
         if flavor == Flavor::Goccy { document.without_duplicates() } else { Ok(document) }
     };
-    let name = file.name().strip_suffix(".gz").unwrap_or(file.name());
+    let name = file.name().trim_suffix(".gz");
     let extension = Path::new(name).extension().and_then(|extension| extension.to_str());
     match extension {
         Some("json") => as_json(),

@@ -34,7 +34,7 @@ pub(super) fn write(rows: &[Row], dropped: &BTreeSet<String>, directory: &Path) 
 
 /// Adds the names of the dropped parameters to a JSON object, so that they do not count as undefined.
 fn with_dropped(classification: &str, dropped: &BTreeSet<String>) -> io::Result<String> {
-    let members = classification.strip_suffix('}').unwrap_or(classification);
+    let members = classification.trim_suffix('}');
     Ok(format!("{members},\"{}\":{}}}\n", Classification::DROPPED, serde_json::to_string(dropped)?))
 }
 

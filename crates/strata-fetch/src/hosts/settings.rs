@@ -159,7 +159,7 @@ fn ini(path: &Path, sections: &[&str]) -> HashMap<String, String> {
     let mut settings = Vec::new();
     let mut section = "main";
     for line in text.lines().map(str::trim).filter(|it| !it.starts_with(['#', ';'])) {
-        if let Some(name) = line.strip_prefix('[').and_then(|it| it.strip_suffix(']')) {
+        if let Some(name) = line.strip_circumfix('[', ']') {
             section = name.trim();
         } else if let Some((name, value)) = line.split_once('=')
             && let Some(rank) = sections.iter().position(|it| *it == section)

@@ -73,7 +73,7 @@ pub(super) fn fetch(
 impl Target {
     /// Searches in the order of gitrevisions(7).
     pub(super) fn of(name: &str, references: &HashMap<String, String>) -> Option<Self> {
-        let branch = name.strip_prefix("origin/").unwrap_or(name);
+        let branch = name.trim_prefix("origin/");
         let candidates = [
             name.to_owned(),
             format!("refs/{name}"),

@@ -123,7 +123,7 @@ fn authorization(url: &str, credentials: Credentials, servers: &Servers) -> Opti
 /// Returns the host and the port of an address with HTTPS. Any user in it stays, so that it equals no host with a secret.
 fn secure_host(url: &str) -> Option<String> {
     let authority = url.strip_prefix("https://")?.split(['/', '?', '#']).next()?;
-    Some(authority.strip_suffix(":443").unwrap_or(authority).to_lowercase())
+    Some(authority.trim_suffix(":443").to_lowercase())
 }
 
 #[cfg(feature = "http")]

@@ -7,7 +7,7 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use strata_codec::{Limits, json};
 use strata_diagnostics::{SourceFile, one_line, redact};
 use strata_sources::Options;
-use strata_value::{Key, Map, Value};
+use strata_value::{Map, Value};
 
 const ESCAPED: &AsciiSet =
     &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'_').remove(b'.').remove(b':');
@@ -96,7 +96,7 @@ impl Server {
 
 impl Reply {
     fn member(&self, name: &str) -> Option<&Value> {
-        self.body.as_ref()?.as_map()?.get(Key::new(name))
+        self.body.as_ref()?.member(name)
     }
 
     fn errors(&self) -> Option<Vec<&str>> {

@@ -75,7 +75,7 @@ impl Translator<'_> {
         ];
         let class = self.take("[::]".len() + len);
         let name = &class[2..2 + len];
-        if !NAMES.contains(&name.strip_prefix('^').unwrap_or(name)) {
+        if !NAMES.contains(&name.trim_prefix('^')) {
             return Err(PatternError::new(format!(
                 "unknown class in `[:…:]`; expected one of {}",
                 NAMES.map(|name| format!("`{name}`")).join(", ")

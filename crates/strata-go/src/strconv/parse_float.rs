@@ -7,7 +7,7 @@ use std::borrow::Cow;
 /// Accepts decimal and hexadecimal (`0x1.8p3`) notation with underscores between digits, and `inf`,
 /// `infinity` and `nan` in any case.
 pub fn parse_float(text: &str) -> Option<f64> {
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let unsigned = text.trim_prefix(['+', '-']);
     let magnitude = match unsigned.as_bytes() {
         [b'0', b'x' | b'X', ..] => {
             // An underscore may also follow the prefix.
@@ -41,7 +41,7 @@ fn without_underscores(text: &str, is_digit: fn(u8) -> bool) -> Option<Cow<'_, s
 fn hexadecimal(text: &str) -> Option<f64> {
     let (digits, power) = text.split_once(['p', 'P'])?;
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
-    let unsigned = power.strip_prefix(['+', '-']).unwrap_or(power);
+    let unsigned = power.trim_prefix(['+', '-']);
     let is_number = !unsigned.is_empty() && unsigned.bytes().all(|byte| byte.is_ascii_digit());
     if !is_number || whole.is_empty() && fraction.is_empty() {
         return None;

@@ -1,11 +1,12 @@
 //! Calls custom backends and caches their results for each host.
 
+use strata_codec::span;
 use strata_lookup::{LookupKey, Segment};
 use strata_value::{Map, Value};
 
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Call, FunctionError};
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 use crate::hierarchy::locations::options_with_location;
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;

@@ -7,7 +7,7 @@ use std::fmt;
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use strata_codec::{Document, Limits, decode, hocon, json, yaml};
+use strata_codec::{Document, Limits, decode, hocon, json, span, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::Files;
 use strata_lookup::{Dialect, Layer};
@@ -15,7 +15,7 @@ use strata_value::{CapsuleData, Entry, Key, KeyName, Kind as ValueKind, Map, Val
 
 use crate::Tree;
 use crate::backends::functions::Format;
-use crate::error::{Kind, Outcome, code, error, file_error, span};
+use crate::error::{Kind, Outcome, code, error, file_error};
 use crate::index::{LOOKUP_OPTIONS, OptionsEntry, Tokens};
 
 /// One version of a file in a [`Store`](crate::Store). Get it from [`Tree::data_file`].

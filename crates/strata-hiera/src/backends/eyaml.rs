@@ -2,6 +2,7 @@
 //!
 //! A lookup decrypts the root key's whole value, interpolates it, and only then digs into it.
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_lookup::{DECRYPTED, LookupKey};
 use strata_value::{Capsule, CapsuleData, Entry, Kind as ValueKind, Value};
@@ -9,7 +10,7 @@ use strata_value::{Capsule, CapsuleData, Entry, Kind as ValueKind, Value};
 use crate::backends::data_file::{is_rich_data, rejected};
 use crate::backends::functions::Format;
 use crate::backends::{Source, invalid_file_level};
-use crate::error::{Kind, Outcome, code, error, span};
+use crate::error::{Kind, Outcome, code, error};
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 use crate::secret::decrypted;

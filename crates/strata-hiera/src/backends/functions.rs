@@ -4,13 +4,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_lookup::LookupKey;
 use strata_value::{Map, Value};
 
 use crate::backends::unknown::{Unknown, confined_to, is_within};
 use crate::config::{FunctionKind, FunctionName};
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 use crate::scope::Scope;
 
 /// A `data_hash` backend, which returns all keys of a level at once.

@@ -1,6 +1,5 @@
 //! Backends that a site writes itself. An [`Interpreter`] runs them, and where it cannot, the level is [unknown](super::unknown).
 
-use std::convert::Infallible;
 use std::mem;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -215,9 +214,7 @@ impl Host<'_> {
             .into()
         };
         let result = self.interpolate(&plain, run).map_err(hidden)?;
-        let Ok(marked) = result
-            .replace_leaves::<Infallible>(&mut |_, leaf| Ok(Some(leaf.clone().marked(marks))));
-        Ok(marked)
+        Ok(result.map_leaves(|leaf| Some(leaf.clone().marked(marks))))
     }
 }
 

@@ -9,6 +9,7 @@ pub(crate) mod unknown;
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostics, Severity};
 use strata_lookup::LookupKey;
 use strata_value::Value;
@@ -17,7 +18,7 @@ use crate::backends::data_file::{DataFile, rejected};
 use crate::backends::functions::{Backend, Format};
 use crate::backends::interpreted::Reply;
 use crate::config::Entry;
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 use crate::hierarchy::locations::{Location, Target};
 use crate::hierarchy::{Level, Provider};
 use crate::host::Host;

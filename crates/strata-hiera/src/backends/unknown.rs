@@ -6,6 +6,7 @@
 use std::sync::OnceLock;
 
 use fancy_regex::Regex;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_files::escape_glob;
 use strata_lookup::{Layer, LookupKey, UnknownLevel};
@@ -14,7 +15,7 @@ use strata_value::{Key, Map};
 use crate::backends::Source;
 use crate::backends::functions::Backend;
 use crate::config::{Entry, FunctionKind, FunctionName};
-use crate::error::{Outcome, span};
+use crate::error::Outcome;
 use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;

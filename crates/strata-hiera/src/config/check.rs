@@ -1,11 +1,12 @@
 //! Shape and size checks shared by all versions of `hiera.yaml`.
 
 use arcstr::ArcStr;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_value::{Entry, Key, KeyName, Kind as ValueKind, Map, Value};
 
 use super::Template;
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 
 pub(super) type Errors = Vec<Diagnostic>;
 
@@ -161,7 +162,7 @@ pub(super) fn check_size(map: &Map) -> Outcome<()> {
         let Some(hierarchy) = map.get(Key::new(key)) else { continue };
         for level in hierarchy.as_seq().map_or(&[][..], |levels| levels) {
             let of = |key: &str| {
-                let value = level.as_map().and_then(|level| level.get(Key::new(key)));
+                let value = level.member(key);
                 value.map_or(0, |value| value.as_seq().map_or(1, |list| list.len()))
             };
             levels += 1;

@@ -8,12 +8,13 @@ mod v4;
 mod v5;
 
 use arcstr::ArcStr;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::{join, parent};
 use strata_lookup::Layer;
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 pub use provider::DataProvider;
 pub(crate) use secrets::is_quotable;
 
@@ -193,7 +194,7 @@ impl Config {
 fn looks_like_data(map: &Map) -> bool {
     let is_config_key = |key: &Key| {
         let key = key.to_string();
-        let key = key.strip_prefix(':').unwrap_or(&key);
+        let key = key.trim_prefix(':');
         matches!(key, "version" | "hierarchy" | "defaults" | "backends")
     };
     !map.is_empty() && !map.iter().any(|entry| is_config_key(&entry.key))

@@ -5,7 +5,7 @@
 use strata_files::Files;
 use strata_files::path::join;
 use strata_lookup::Layer;
-use strata_value::{Key, Origin};
+use strata_value::Origin;
 
 use super::{Config, FunctionKind, FunctionName, Locations, Template};
 use crate::EnvironmentConf;
@@ -30,7 +30,7 @@ impl DataProvider {
             return None;
         }
         let metadata = strata_value::json::parse(text).ok()?;
-        Self::named(metadata.as_map()?.get(Key::new(SETTING))?.as_str()?)
+        Self::named(metadata.member(SETTING)?.as_str()?)
     }
 
     /// Reads the setting in the text of an `environment.conf`.

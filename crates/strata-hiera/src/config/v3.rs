@@ -4,11 +4,12 @@
 //! the function `hiera_hash`.
 
 use arcstr::ArcStr;
+use strata_codec::span;
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
 use super::check::{Errors, Struct};
 use super::{Config, Entry, FunctionKind, FunctionName, Locations, Template, into_result};
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 
 pub(super) const KNOWN: [&str; 6] =
     ["version", "backends", "logger", "merge_behavior", "deep_merge_options", "hierarchy"];

@@ -1,5 +1,6 @@
 //! `hiera.yaml` version 4, which Puppet still accepts in environments and modules.
 
+use strata_codec::span;
 use strata_files::path::join;
 use strata_lookup::Layer;
 use strata_value::{Map, Origin};
@@ -9,7 +10,7 @@ use super::{
     Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, into_result,
     wrong_layer,
 };
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 
 pub(super) fn read(
     path: &str,

@@ -1,5 +1,6 @@
 //! `hiera.yaml` version 5.
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_files::path::join;
 use strata_lookup::Layer;
@@ -9,7 +10,7 @@ use super::check::{Errors, Struct, is_data, list};
 use super::{
     Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, into_result,
 };
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 
 pub(super) const TOP: [&str; 5] =
     ["version", "defaults", "hierarchy", "plan_hierarchy", "default_hierarchy"];
@@ -337,7 +338,7 @@ fn is_option_name(name: &str) -> bool {
     if rest.is_empty() {
         return true;
     }
-    let rest = rest.strip_prefix(':').unwrap_or(rest);
+    let rest = rest.trim_prefix(':');
     rest.ends_with(|c: char| c.is_ascii_alphanumeric())
         && rest.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '_' | '-'))
 }

@@ -97,7 +97,7 @@ fn check_references(own_name: &str, value: &str) -> Accepted<()> {
 }
 
 fn section_name(line: &str) -> Option<&str> {
-    line.strip_prefix('[')?.strip_suffix(']').filter(|name| is_word(name))
+    line.strip_circumfix('[', ']').filter(|name| is_word(name))
 }
 
 fn name_and_value(text: &str) -> Option<(&str, &str)> {
@@ -107,8 +107,8 @@ fn name_and_value(text: &str) -> Option<(&str, &str)> {
 
 /// Puppet drops one quote at each end, whether or not they match.
 fn unquoted(value: &str) -> &str {
-    let value = value.strip_prefix(['"', '\'']).unwrap_or(value);
-    value.strip_suffix(['"', '\'']).unwrap_or(value).trim_ascii_end()
+    let value = value.trim_prefix(['"', '\'']);
+    value.trim_suffix(['"', '\'']).trim_ascii_end()
 }
 
 /// Puppet takes any braces for options such as `{mode = 750}`, even those of `${name}`.
@@ -128,8 +128,7 @@ fn without_file_options(value: &str) -> Accepted<&str> {
 }
 
 fn is_timeout(value: &str) -> bool {
-    value == "unlimited"
-        || is_number(value.strip_suffix(['y', 'd', 'h', 'm', 's']).unwrap_or(value))
+    value == "unlimited" || is_number(value.trim_suffix(['y', 'd', 'h', 'm', 's']))
 }
 
 fn is_number(text: &str) -> bool {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{PoisonError, RwLock};
 
 use arcstr::ArcStr;
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_files::Entries;
 use strata_files::path::{is_absolute, join, parent};
@@ -11,7 +12,6 @@ use strata_lookup::{Layer, UnknownLevel};
 use strata_value::Origin;
 
 use crate::config::{Config, Entry, Locations, Template};
-use crate::error::span;
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 use crate::tree::Tree;

@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arcstr::ArcStr;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_files::path::join;
+use strata_files::path::{file_name, join};
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
 use crate::backends::data_file::DataFile;
 use crate::config::{Entry, Locations, Template};
-use crate::error::{Kind, Outcome, error, file_error, span};
+use crate::error::{Kind, Outcome, error, file_error};
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 use crate::types::UNKNOWN;
@@ -227,7 +228,7 @@ pub(crate) fn too_many_files(entry: &Entry) -> Diagnostics {
 
 /// Whether a file looks like a leftover from an editor, a package manager or macOS.
 fn is_backup(path: &str) -> bool {
-    let name = path.rsplit('/').next().unwrap_or_default();
+    let name = file_name(path);
     let ends = ["~", ".bak", ".old", ".orig", ".rej", ".swp", ".rpmnew", ".rpmsave", ".dpkg-old"];
     let begins = ["#", ".#", "._", ".DS_Store"];
     ends.iter().any(|end| name.ends_with(end)) || begins.iter().any(|begin| name.starts_with(begin))

@@ -8,13 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, redact_url};
 use strata_lookup::{Dialect, Layer, LookupKey};
 use strata_value::{Map, Value};
 
 use crate::backends::functions::Backend;
 use crate::config::{Config, Entry, Locations, Template, wrong_layer};
-use crate::error::{Kind, Outcome, code, find_text, span};
+use crate::error::{Kind, Outcome, code, find_text};
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::key_map::KeyMap;

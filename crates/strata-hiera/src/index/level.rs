@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use strata_codec::Document;
+use strata_codec::{Document, span};
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_lookup::{Layer, UnknownLevel};
 use strata_value::Value;
@@ -11,7 +11,6 @@ use super::{AnyHost, Tokens, Use};
 use crate::backends::functions::{Backend, Format};
 use crate::backends::{data_file, invalid_entry};
 use crate::config::{Config, Entry, Locations, Template};
-use crate::error::span;
 use crate::hierarchy::locations::{
     GAP, MAX_FILES, Target, resolve, resolve_datadir, resolve_path, too_many_files,
 };

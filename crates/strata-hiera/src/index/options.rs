@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_lookup::Layer;
 use strata_merge::Strategy;
 use strata_value::{Entry, Key, Map, Value};
 
 use super::{Found, Index, Section, Tokens, Unknown};
-use crate::error::{Kind, error, span};
+use crate::error::{Kind, error};
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::entries::{Options, non_string_key, not_a_map};
 use crate::lookup_options::pattern::KeyPattern;

@@ -1,5 +1,6 @@
 //! Finds what the tokens of a value refer to, without resolving them.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_lookup::LookupKey;
 use strata_value::{Kind as ValueKind, Origin, Value};
@@ -8,7 +9,7 @@ use super::Occurrence;
 use super::token::{Function, Token};
 use super::variables::split_reference;
 use crate::Host;
-use crate::error::{Outcome, find_text, span};
+use crate::error::{Outcome, find_text};
 use crate::lookup::invocation::Invocation;
 
 /// The `%{…}` tokens of a value or a level.

@@ -3,8 +3,6 @@
 //! An undefined variable gives an empty string and a warning. Puppet 8 makes it an error in data,
 //! but not in paths, and not if only a subkey is missing.
 
-use std::convert::Infallible;
-
 use arcstr::ArcStr;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_lookup::dig::{DigError, dig};
@@ -275,7 +273,7 @@ fn hint(reference: &str) -> &'static str {
     if reference.contains('(') {
         return "to call a function, quote its argument: `name('argument')`";
     }
-    let reference = reference.strip_prefix("::").unwrap_or(reference);
+    let reference = reference.trim_prefix("::");
     match reference.split('.').next().unwrap_or_default() {
         "trusted" if reference == "trusted.certname" => "set the host name with `--node`",
         "trusted" => "set `trusted` in the `--scope` file",
@@ -286,7 +284,7 @@ fn hint(reference: &str) -> &'static str {
 
 /// Variables that Puppet always defines. They are empty outside classes and regex matches.
 fn is_built_in(name: &str) -> bool {
-    let name = name.strip_prefix("::").unwrap_or(name);
+    let name = name.trim_prefix("::");
     matches!(name, "module_name" | "caller_module_name")
         || !name.is_empty() && name.bytes().all(|b| b.is_ascii_digit())
 }
@@ -305,9 +303,5 @@ fn has_token(value: &Value) -> bool {
 
 /// Sets the origin of a value and all its leaves.
 fn with_origin(value: &Value, origin: Origin) -> Value {
-    let moved: Result<Value, Infallible> =
-        value.replace_leaves(&mut |_, leaf| Ok(Some(leaf.clone().at(origin))));
-    match moved {
-        Ok(value) => value.at(origin),
-    }
+    value.map_leaves(|leaf| Some(leaf.clone().at(origin))).at(origin)
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_lookup::{Layer, LookupKey};
 use strata_value::Map;
@@ -9,7 +10,7 @@ use strata_value::Map;
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Format};
 use crate::config::FunctionKind;
-use crate::error::{Kind, Outcome, code, span};
+use crate::error::{Kind, Outcome, code};
 use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;

@@ -2,12 +2,13 @@
 
 use arcstr::ArcStr;
 use smallvec::SmallVec;
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_lookup::Reference;
 use strata_merge::DecisionLog;
 use strata_value::{Key, Map, Origin, Value};
 
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 use crate::limits::{Budget, Limit, MAX_NAMES};
 
 /// A running lookup, shared with the nested lookups that its tokens start.
@@ -197,5 +198,5 @@ fn quoted_chain(names: &[&str]) -> String {
 
 /// Strips the prefix that distinguishes variables from keys on the stack.
 fn shown(name: &str) -> &str {
-    name.strip_prefix("scope:").unwrap_or(name)
+    name.trim_prefix("scope:")
 }

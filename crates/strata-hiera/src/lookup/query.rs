@@ -2,12 +2,13 @@
 
 use std::borrow::Cow;
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostics;
 use strata_lookup::{Answer, Dialect, FoundIn, LookupKey, Query};
 use strata_merge::Strategy;
 use strata_value::{Key, Map, Origin};
 
-use crate::error::{Kind, Outcome, code, error, span};
+use crate::error::{Kind, Outcome, code, error};
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::merge;

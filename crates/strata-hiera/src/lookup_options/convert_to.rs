@@ -3,11 +3,12 @@
 //! Conversion comes last, after merging and after digging with a dotted key. The rules for each
 //! type are in [`crate::types`].
 
+use strata_codec::span;
 use strata_lookup::LookupKey;
 use strata_value::Value;
 
 use super::entries::Options;
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 use crate::types::{self, Type};
 
 pub(crate) fn convert(

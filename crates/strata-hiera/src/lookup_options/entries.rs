@@ -3,11 +3,12 @@
 use std::collections::HashMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostics;
 use strata_merge::Strategy;
 use strata_value::{Entry, Key, Kind as ValueKind, Map, Origin, Value};
 
-use crate::error::{Kind, Outcome, error, span};
+use crate::error::{Kind, Outcome, error};
 use crate::lookup::key_map::KeyMap;
 use crate::lookup_options::merge;
 use crate::lookup_options::pattern::KeyPattern;

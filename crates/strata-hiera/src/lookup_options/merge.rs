@@ -1,10 +1,11 @@
 //! `merge`: a strategy name, or a map with `strategy` and options such as `knockout_prefix`.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_merge::{DeepOptions, Knockout, Strategy};
 use strata_value::{Entry, Key, Kind as ValueKind, Map, Value, json};
 
-use crate::error::{Kind, Outcome, code, error, span};
+use crate::error::{Kind, Outcome, code, error};
 
 const STRATEGIES: [&str; 4] = ["first", "unique", "hash", "deep"];
 /// The options of `deep`.

@@ -29,7 +29,7 @@ impl KeyPattern {
 
 fn literal_prefix(pattern: &str) -> Option<&str> {
     let rest = pattern.strip_prefix('^')?;
-    let prefix = rest.strip_suffix(".*").unwrap_or(rest);
+    let prefix = rest.trim_suffix(".*");
     let is_literal = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | ':' | '-');
     prefix.chars().all(is_literal).then_some(prefix)
 }

@@ -8,7 +8,7 @@ use strata_eval::static_analysis::{keyword, list};
 use strata_syntax::{ast, schema};
 use strata_value::Key;
 
-use crate::expression::{Expression, RawReference, key};
+use crate::expression::{Expression, RawReference};
 
 /// The attributes of a resource that may list disabled resources.
 const RESOURCE_LISTS: [&str; 2] = ["notify", "subscribe"];
@@ -68,7 +68,12 @@ impl Body {
                 } else {
                     Vec::new()
                 };
-                Some(Attribute { name: key(&set.name), name_span: set.name_span, value, parts })
+                Some(Attribute {
+                    name: Key::text(&set.name),
+                    name_span: set.name_span,
+                    value,
+                    parts,
+                })
             });
             return Self { attributes: sorted(attributes.collect()), blocks: Vec::new() };
         };
@@ -76,7 +81,7 @@ impl Body {
         let mut body = reader.body(native, &["for_each", "count", "depends_on"], &["control"]);
         for name in RESOURCE_LISTS {
             if let Some(syntax) = native.attribute(name).and_then(ast::Attribute::expression)
-                && let Some(read) = body.attributes.iter_mut().find(|a| a.name == key(name))
+                && let Some(read) = body.attributes.iter_mut().find(|a| a.name == Key::text(name))
             {
                 read.parts = parts(schema::Expression::Native(syntax), file);
             }
@@ -124,7 +129,7 @@ impl Reader<'_> {
             let Some(value) = attribute.expression() else { continue };
             let name_span = self.file.span(attribute.name_range());
             spans.insert(attribute.name(), name_span);
-            let (name, value) = (key(attribute.name()), self.expression(value));
+            let (name, value) = (Key::text(attribute.name()), self.expression(value));
             read.attributes.push(Attribute { name, name_span, value, parts: Vec::new() });
         }
         for block in body.blocks().filter(|block| !blocks.contains(&block.block_type())) {
@@ -142,7 +147,7 @@ impl Reader<'_> {
         if block.block_type() == "dynamic" {
             return self.dynamic(block);
         }
-        let labels: Vec<Key> = block.labels().map(|label| key(&label.value())).collect();
+        let labels: Vec<Key> = block.labels().map(|label| Key::text(&label.value())).collect();
         let inner = block.body()?;
         if let Some(attribute) = inner.attribute("labels").filter(|_| !labels.is_empty()) {
             let attribute = self.file.span(attribute.name_range());
@@ -150,7 +155,7 @@ impl Reader<'_> {
         }
         let body = self.body(inner, &[], &[]);
         let span = self.file.span(block.def_range());
-        Some(Block { ty: key(block.block_type()), span, labels, body, dynamic: None })
+        Some(Block { ty: Key::text(block.block_type()), span, labels, body, dynamic: None })
     }
 
     /// `dynamic "type" { for_each = … content { … } }`
@@ -189,8 +194,8 @@ impl Reader<'_> {
         let block = self.generated(block, &found, &ty);
         self.iterators.pop();
         let (labels, body) = block?;
-        let dynamic = Some(Dynamic { for_each, iterator: key(&iterator), labels });
-        Some(Block { ty: key(&ty), span, labels: Vec::new(), body, dynamic })
+        let dynamic = Some(Dynamic { for_each, iterator: Key::text(&iterator), labels });
+        Some(Block { ty: Key::text(&ty), span, labels: Vec::new(), body, dynamic })
     }
 
     /// Reads the parts of a `dynamic` block where the iterator is in scope: labels and content.

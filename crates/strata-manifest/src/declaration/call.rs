@@ -7,7 +7,7 @@ use strata_value::Key;
 
 use super::name::identifier;
 use super::{Control, DependsOn, Expansion, schema};
-use crate::expression::{Expression, RawReference, key};
+use crate::expression::{Expression, RawReference};
 use crate::reference::Uses;
 
 #[derive(Debug)]
@@ -57,7 +57,7 @@ impl Call {
             .filter_map(|argument| {
                 let (syntax, file) = (argument.expression.syntax()?, argument.expression.file());
                 Some(Argument {
-                    name: key(&argument.name),
+                    name: Key::text(&argument.name),
                     name_span: argument.name_span,
                     expression: Expression::new(syntax, file),
                     uses: Uses::written(RawReference::all(syntax, file), kind),

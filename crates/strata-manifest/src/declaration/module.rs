@@ -8,7 +8,7 @@ use strata_value::Key;
 
 use super::name::Names;
 use super::{Call, Output, Resource, Variable, schema};
-use crate::expression::{Expression, ModuleFile, RawReference, Syntax, key};
+use crate::expression::{Expression, ModuleFile, RawReference, Syntax};
 use crate::reference::Uses;
 
 /// The declarations in a directory, sorted by name so that source order does not matter.
@@ -160,7 +160,7 @@ impl Reader {
         let (attributes, diagnostics) = block.body.just_attributes();
         errors.extend(diagnostics);
         for set in attributes {
-            let name = key(&set.name);
+            let name = Key::text(&set.name);
             let (Some(syntax), file) = (set.expression.syntax(), set.expression.file()) else {
                 continue;
             };

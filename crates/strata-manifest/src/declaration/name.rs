@@ -8,8 +8,6 @@ use strata_eval::body::Label;
 use strata_syntax::is_identifier;
 use strata_value::Key;
 
-use crate::expression::key;
-
 pub(super) struct Names<K> {
     /// The kind of declaration, for example `variable`.
     what: &'static str,
@@ -53,5 +51,5 @@ pub(super) fn identifier(label: &Label<'_>, what: &str, errors: &mut Vec<Diagnos
                 .hint("use letters, digits, `_` and `-`, and begin with a letter or `_`"),
         );
     }
-    key(&label.value)
+    Key::text(&label.value)
 }

@@ -6,8 +6,10 @@
 
 use std::collections::HashSet;
 
+use strata_value::Key;
+
 use super::{Attribute, Module, Resource};
-use crate::expression::{RawReference, key};
+use crate::expression::RawReference;
 use crate::reference::Uses;
 use crate::types::{Type, TypeKind};
 
@@ -21,7 +23,7 @@ pub(crate) struct Notify {
 impl Module {
     /// The declarations must be sorted, and their references not yet resolved.
     pub(super) fn separate_notify(&mut self) {
-        let name = key("notify");
+        let name = Key::text("notify");
         for at in 0..self.resources.len() {
             let resource = &self.resources[at];
             let attributes = &resource.body.attributes;
@@ -50,7 +52,7 @@ impl Module {
         let mut open: Vec<&RawReference> = references.iter().collect();
         let mut seen = HashSet::new();
         while let Some(written) = open.pop() {
-            let name = key(written.name(1).map_or("", |(name, _)| name));
+            let name = Key::text(written.name(1).map_or("", |(name, _)| name));
             if !seen.insert((written.root(), name)) {
                 continue;
             }

@@ -6,7 +6,7 @@ use strata_value::Key;
 
 use super::schema;
 use crate::DefaultValue;
-use crate::expression::{Expression, RawReference, key};
+use crate::expression::{Expression, RawReference};
 use crate::reference::Uses;
 use crate::types::{self, Form, NoHandles, Type, TypeKind};
 
@@ -35,7 +35,7 @@ impl Variable {
             schema::literal_string(description, errors);
         }
         let ty = content.attribute("type").and_then(|ty| types::read(ty, errors));
-        let (name, span) = (key(&block.labels[0].value), block.labels[0].span);
+        let (name, span) = (Key::text(&block.labels[0].value), block.labels[0].span);
         let default = content.attribute("default").and_then(|set| {
             let ty = ty.as_ref()?;
             default(set, ty, nullable, sensitive, errors)
@@ -122,7 +122,7 @@ impl Output {
             schema::literal_string(description, errors);
         }
         Self {
-            name: key(&block.labels[0].value),
+            name: Key::text(&block.labels[0].value),
             span: block.labels[0].span,
             value: syntax.map(|(syntax, file)| Expression::new(syntax, file)),
             uses: Uses::written(references.unwrap_or_default(), None),

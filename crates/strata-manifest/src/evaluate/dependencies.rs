@@ -3,14 +3,13 @@
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Span};
-use strata_value::{Kind, Map, Value};
+use strata_value::{Key, Kind, Map, Value};
 
 use super::instance::{Called, Declared, find};
 use super::keys::KEYS;
 use super::run::{Blocked, Run};
 use crate::InstanceKey;
 use crate::declaration::{DependsOn, KeyedEntry};
-use crate::expression::key;
 use crate::limits::MAX_DEPENDENCIES;
 use crate::reference::{Target, Uses};
 use crate::types::Handles;
@@ -161,7 +160,7 @@ impl Run<'_> {
         let value = self.value(instance, &entry.uses, each, &entry.key)?;
         self.check_decided(&value, entry.key.span)?;
         let key = match value.unmark().0.kind() {
-            Kind::String(name) => Some(InstanceKey::Name(key(name))),
+            Kind::String(name) => Some(InstanceKey::Name(Key::text(name))),
             Kind::Int(index) => u64::try_from(index).ok().map(InstanceKey::Index),
             _ => None,
         };

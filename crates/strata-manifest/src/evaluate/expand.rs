@@ -9,7 +9,6 @@ use super::keys::KEYS;
 use super::run::{Blocked, Run};
 use super::scope::{entry, object};
 use crate::declaration::{Expansion, ExpansionKind};
-use crate::expression::key;
 use crate::limits::MAX_INSTANCES;
 use crate::{BY_CONTENT, InstanceKey};
 
@@ -78,7 +77,7 @@ fn for_each(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
         }
         Kind::Set(elements) => {
             let name = |element: &Value| match element.kind() {
-                Kind::String(text) => Ok(named(key(text), element)),
+                Kind::String(text) => Ok(named(Key::text(text), element)),
                 Kind::Marked(_) => {
                     Err(secret("for_each", "its keys would appear in instance names"))
                 }

@@ -4,8 +4,6 @@
 //! mark stops no condition and no `for_each`, because nobody has asked for it. In the catalog, both are the same.
 //! A guessed secret gets no mark at all. A [`SecretTrail`] follows it.
 
-use std::convert::Infallible;
-
 use strata_value::{Key, Map, Marks, SecretTrail, Value, secret_content};
 
 use super::run::Run;
@@ -32,11 +30,10 @@ pub(super) fn as_sensitive(value: &Value) -> Value {
     if !value.contains_marks() {
         return value.clone();
     }
-    let Ok(changed) = value.replace_leaves::<Infallible>(&mut |_, leaf| {
+    value.map_leaves(|leaf| {
         let is_found = leaf.all_marks().contains(BY_CONTENT);
-        Ok(is_found.then(|| leaf.unmark_deep().0.marked(Marks::SENSITIVE)))
-    });
-    changed
+        is_found.then(|| leaf.unmark_deep().0.marked(Marks::SENSITIVE))
+    })
 }
 
 impl Run<'_> {

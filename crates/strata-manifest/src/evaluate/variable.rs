@@ -1,6 +1,6 @@
 //! Evaluates variables, validations, local values and outputs.
 
-use strata_diagnostics::{Diagnostic, Span};
+use strata_diagnostics::Diagnostic;
 use strata_eval::secrets;
 use strata_value::{Key, Map, Marks, Value};
 
@@ -97,7 +97,7 @@ impl<'r> Run<'r> {
         let Some(error) = error else { return };
         let span = match self.given(instance, &declared.declared) {
             Some((_, argument)) => argument.expression.span,
-            None => origin.address().map_or(Span::NONE, Span::at),
+            None => strata_codec::span(origin),
         };
         let error = error.label(span, "the value");
         self.errors.push(if hidden { error.hide_source() } else { error });

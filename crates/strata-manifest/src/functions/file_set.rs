@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use globset::GlobBuilder;
 use strata_eval::{Custom, FunctionError};
+use strata_files::path::file_name;
 use strata_value::{Type, Value};
 
 use super::cache::FileCache;
@@ -56,7 +57,7 @@ pub(super) fn depth(pattern: &str) -> usize {
 /// Whether macOS or an editor left the file behind. Terraform includes such files, so its result depends on
 /// the machine.
 fn is_junk(path: &str) -> bool {
-    let name = path.rsplit('/').next().unwrap_or_default();
+    let name = file_name(path);
     [".DS_Store", "._", ".#", "#"].iter().any(|start| name.starts_with(start))
         || ["~", ".swp"].iter().any(|end| name.ends_with(end))
 }

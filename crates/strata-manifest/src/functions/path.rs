@@ -19,7 +19,7 @@ pub(super) struct Candidates {
 impl Candidates {
     pub(super) fn new(directory: &str, path: &str) -> Result<Self, FunctionError> {
         let is_root = directory == ".";
-        let path = if is_root { path.strip_prefix("./").unwrap_or(path) } else { path };
+        let path = if is_root { path.trim_prefix("./") } else { path };
         if path.starts_with('/') {
             return Err(refused(path, "it must be a relative path"));
         }
@@ -37,7 +37,7 @@ impl Candidates {
 
     /// Like [`Self::new`], but also accepts the module directory itself and a trailing `/`.
     pub(super) fn of_directory(directory: &str, path: &str) -> Result<Self, FunctionError> {
-        let path = if path.len() > 1 { path.strip_suffix('/').unwrap_or(path) } else { path };
+        let path = if path.len() > 1 { path.trim_suffix('/') } else { path };
         if path == "." || path == directory {
             return Ok(Self { below: directory.to_owned(), whole: None });
         }

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use strata_codec::Limits;
 use strata_codec::json::{self, Mode};
 use strata_codec::yaml::{self, Profile};
+use strata_codec::{Limits, span};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_eval::of_data;
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
@@ -146,7 +146,7 @@ fn normal_map(map: &Map) -> Result<Map, Diagnostics> {
     let origins: Vec<Origin> = entries.iter().map(|entry| entry.key_origin).collect();
     let (map, duplicates) = Map::with_duplicates(entries);
     let Some(duplicate) = duplicates.first() else { return Ok(map) };
-    let at = |entry: usize| origins[entry].address().map_or(Span::NONE, Span::at);
+    let at = |entry: usize| span(origins[entry]);
     Err(Diagnostic::error("manifest-key", "two keys are equal after Unicode normalization")
         .at(at(duplicate.later), "defined again")
         .label(at(duplicate.earlier), "first defined here")
@@ -185,14 +185,10 @@ fn facts_value(name: &str, data: Data) -> Result<Value, Failure> {
         return Err(Failure::of_configuration(exceeded.diagnostic(name)));
     }
     of_data(&Value::map(data.map)).map_err(|error| {
-        let at = error.origin.address().map_or(Span::NONE, Span::at);
+        let at = span(error.origin);
         let diagnostic = Diagnostic::error("manifest-facts", error.problem.to_string()).at(at, "");
         Failure::of_configuration(Diagnostics::from(diagnostic.hint("correct the fact")))
     })
-}
-
-pub(super) fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }
 
 /// Locates `part` of a string in its file. Falls back to the start of the string if it contains

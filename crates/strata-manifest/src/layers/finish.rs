@@ -1,10 +1,10 @@
 //! The last step for a host: applies the vars file and defaults, and checks that values are
 //! complete.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_value::{Key, Marks, Path, Step, Value};
 
-use super::data::span;
 use super::inputs::Fixed;
 use super::layer::Content;
 use super::prefix::{NothingToRemove, Prefix, Slot};

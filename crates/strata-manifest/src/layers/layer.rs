@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
 use strata_value::{Key, Map, Origin, Step, Value};
 
-use super::data::{self, Data, span};
+use super::data::{self, Data};
 use super::usage::Usage;
 use crate::Variables;
 use crate::failure::noting_limit;

@@ -6,10 +6,11 @@
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 
 use super::cache::Generations;
-use super::data::{self, Data, span};
+use super::data::{self, Data};
 use super::layer::{Content, Rules};
 use super::opaque;
 use super::schema::Layer;

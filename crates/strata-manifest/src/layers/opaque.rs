@@ -49,7 +49,7 @@ fn with_capsules(value: &Value) -> Value {
 }
 
 fn type_of(value: &Value) -> Option<&str> {
-    let fields = value.as_str()?.strip_prefix("ENC[AES256_GCM,")?.strip_suffix(']')?;
+    let fields = value.as_str()?.strip_circumfix("ENC[AES256_GCM,", ']')?;
     fields.rsplit(',').next()?.strip_prefix("type:")
 }
 
@@ -70,14 +70,14 @@ pub(crate) fn as_unknown(value: &Value) -> Value {
         return value.clone();
     }
     let marks = value.marks();
-    let Ok(replaced) = value.reveal(marks).replace_leaves(&mut |_, leaf| {
-        let Kind::Capsule(capsule) = leaf.kind() else { return Ok(None) };
+    let replaced = value.reveal(marks).map_leaves(|leaf| {
+        let Kind::Capsule(capsule) = leaf.kind() else { return None };
         let ty = match capsule.type_name {
             STRING => strata_value::Type::String,
             BOOL => strata_value::Type::Bool,
             _ => strata_value::Type::Number,
         };
-        Ok::<_, std::convert::Infallible>(Some(Value::unknown_not_null(ty).at(leaf.origin())))
+        Some(Value::unknown_not_null(ty).at(leaf.origin()))
     });
     replaced.marked(marks)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use strata_diagnostics::Diagnostic;
-use strata_value::{Key, Value, json};
+use strata_value::{Value, json};
 
 use super::GitSource;
 use crate::{Failure, Files};
@@ -47,7 +47,7 @@ impl Lock {
         if string(&whole, "format") != Some(FORMAT) {
             return Err("this version of Strata does not know its `format`");
         }
-        let entries = member(&whole, "repositories").and_then(Value::as_seq);
+        let entries = whole.member("repositories").and_then(Value::as_seq);
         let mut lock = Self::default();
         for entry in entries.ok_or("it has no list `repositories`")? {
             let url = string(entry, "url").ok_or("an entry has no `url`")?;
@@ -80,12 +80,8 @@ fn is_commit(id: &str) -> bool {
     [40, 64].contains(&id.len()) && id.bytes().all(|it| matches!(it, b'0'..=b'9' | b'a'..=b'f'))
 }
 
-fn member<'v>(object: &'v Value, name: &str) -> Option<&'v Value> {
-    object.as_map()?.get(Key::new(name))
-}
-
 fn string<'v>(object: &'v Value, name: &str) -> Option<&'v str> {
-    member(object, name)?.as_str()
+    object.member(name)?.as_str()
 }
 
 fn quoted(text: &str) -> String {

@@ -101,7 +101,7 @@ impl GitSource {
     /// A short name for its files, such as `git::roles@v1`. Two sources may have the same.
     pub(super) fn base(&self) -> String {
         let name = self.url.trim_end_matches('/').rsplit(['/', ':']).next().unwrap_or_default();
-        let name = name.strip_suffix(".git").unwrap_or(name);
+        let name = name.trim_suffix(".git");
         match &self.reference {
             Some(reference) => format!("{GIT}{name}@{}", reference.replace('/', "-")),
             None => format!("{GIT}{name}"),

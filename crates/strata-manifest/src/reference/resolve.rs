@@ -9,7 +9,7 @@ use strata_value::{Key, Kind, Path, Step};
 use super::{Members, Target, Use, Uses, message};
 use crate::InstanceKey;
 use crate::declaration::{DeclaredNames, ExpansionKind};
-use crate::expression::{RawReference, key};
+use crate::expression::RawReference;
 use crate::limits::MAX_ERRORS;
 
 pub(crate) struct Resolver<'a> {
@@ -92,9 +92,9 @@ impl Resolver<'_> {
     /// Suggests the full form of a reference, such as `resource.file.motd` for Terraform's
     /// `file.motd`.
     fn declared_as(&self, written: &RawReference) -> Option<String> {
-        let root = key(written.root());
+        let root = Key::text(written.root());
         if let Some((name, _)) = written.name(1)
-            && self.declared.resources.contains_key(&(root, key(name)))
+            && self.declared.resources.contains_key(&(root, Key::text(name)))
         {
             return Some(format!("resource.{root}.{name}"));
         }
@@ -110,8 +110,8 @@ impl Resolver<'_> {
             return Err(message::incomplete("resource.TYPE.NAME", written.span).into());
         };
         let resources = &self.declared.resources;
-        let Some(at) = resources.get(&(key(ty), key(name))) else {
-            let same_type = resources.keys().filter(|(known, _)| *known == key(ty));
+        let Some(at) = resources.get(&(Key::text(ty), Key::text(name))) else {
+            let same_type = resources.keys().filter(|(known, _)| *known == Key::text(ty));
             let names: Vec<Key> = same_type.map(|(_, known)| *known).collect();
             if names.is_empty() {
                 let types: Vec<Key> = resources.keys().map(|(ty, _)| *ty).collect();
@@ -135,7 +135,7 @@ impl Resolver<'_> {
         let (expansion, outputs) = &self.calls[call];
         let step = if expansion.is_some() { 3 } else { 2 };
         let Some((name, span)) = written.name(step) else { return Ok(Target::Whole(call)) };
-        let Some(output) = outputs.outputs.get(&key(name)) else {
+        let Some(output) = outputs.outputs.get(&Key::text(name)) else {
             let names: Vec<Key> = outputs.outputs.keys().copied().collect();
             return Err(message::unknown("module output", name, &names, span).into());
         };
@@ -190,7 +190,7 @@ fn find(
         let form = format!("{}.NAME", written.root());
         return Err(message::incomplete(&form, written.span).into());
     };
-    names.get(&key(name)).copied().ok_or_else(|| {
+    names.get(&Key::text(name)).copied().ok_or_else(|| {
         let known: Vec<Key> = names.keys().copied().collect();
         message::unknown(what, name, &known, span).into()
     })
@@ -212,9 +212,9 @@ fn path_into(target: Target, written: &RawReference) -> Path {
 
 fn instance_key(written: &RawReference, at: usize) -> Option<InstanceKey> {
     match &written.steps.get(at)?.0 {
-        StepKind::Attribute(name) => Some(InstanceKey::Name(key(name))),
+        StepKind::Attribute(name) => Some(InstanceKey::Name(Key::text(name))),
         StepKind::Index(index) => match index.kind() {
-            Kind::String(name) => Some(InstanceKey::Name(key(name))),
+            Kind::String(name) => Some(InstanceKey::Name(Key::text(name))),
             Kind::Int(index) => u64::try_from(index).ok().map(InstanceKey::Index),
             _ => None,
         },

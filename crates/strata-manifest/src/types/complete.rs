@@ -101,11 +101,10 @@ fn canonical_json(value: &Value) -> String {
         non_finite_as_text: true,
         ..json::Options::default()
     };
-    let whole = value.replace_leaves(&mut |_, leaf| {
+    let value = value.map_leaves(|leaf| {
         let is_float = matches!(leaf.kind(), Kind::Float(_) | Kind::Big(BigNumber::Float(_)));
         let whole = is_float.then(|| leaf.as_whole()).flatten();
-        Ok::<_, std::convert::Infallible>(whole.map(|n| Value::big(BigNumber::Integer(n))))
+        whole.map(|n| Value::big(BigNumber::Integer(n)))
     });
-    let Ok(value) = whole;
     json::write(&value, &options).unwrap_or_default()
 }

@@ -119,7 +119,7 @@ fn declare(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 /// Returns how many arguments a type such as `Callable[1, 2]` or `Callable[String]` passes to a block.
 fn passed_counts(ty: &str) -> Option<RangeInclusive<usize>> {
-    let inside = ty.strip_prefix("Callable[")?.strip_suffix(']')?;
+    let inside = ty.strip_circumfix("Callable[", ']')?;
     let mut depth = 0;
     let is_separator = |it| {
         depth += i32::from(it == '[') - i32::from(it == ']');

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use strata_files::path;
+use strata_files::path::file_name;
 use strata_ruby::{Encoding, Program, Result, Text, Value};
 use strata_value::{Key, Origin};
 
@@ -186,8 +187,7 @@ impl Session<'_, '_> {
         {
             return Ok(None);
         }
-        let shown =
-            if path::is_absolute(name) { name.rsplit('/').next().unwrap_or(name) } else { name };
+        let shown = if path::is_absolute(name) { file_name(name) } else { name };
         Err(self.ruby.outside(format!("`require '{shown}'`")))
     }
 

@@ -7,7 +7,7 @@ use strata_codec::yaml::Flavor;
 use strata_codec::{Limits, json, yaml};
 use strata_diagnostics::SourceFile;
 use strata_puppet_types::{Version, VersionRange};
-use strata_value::{Key, Origin, Value};
+use strata_value::{Origin, Value};
 
 use super::{
     DEFAULT_DIRECTORY, Dependencies, FIXTURES, METADATA, Module, Reference, Release, Source,
@@ -133,7 +133,7 @@ impl Reader {
 }
 
 fn member<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
-    map.as_map()?.get(Key::new(name)).filter(|value| !value.is_null())
+    map.member(name).filter(|value| !value.is_null())
 }
 
 fn text_of<'v>(map: &'v Value, name: &str) -> Option<&'v str> {

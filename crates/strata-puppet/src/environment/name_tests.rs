@@ -189,7 +189,7 @@ impl TestFinder {
 }
 
 fn part_in_fact(variable: &str) -> Option<NamePart> {
-    match variable.strip_prefix("facts.").unwrap_or(variable) {
+    match variable.trim_prefix("facts.") {
         "hostname" | "networking.hostname" | "trusted.hostname" => Some(NamePart::Short),
         "clientcert" | "fqdn" | "networking.fqdn" | "trusted.certname" => Some(NamePart::Whole),
         "domain" | "networking.domain" | "trusted.domain" => Some(NamePart::Domain),

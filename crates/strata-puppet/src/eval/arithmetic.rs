@@ -101,9 +101,7 @@ impl Evaluator<'_> {
 /// Reads a number as code has it, with an optional sign.
 pub(crate) fn parse_number(text: &str) -> Option<Value> {
     let text = text.trim_matches([' ', '\t']);
-    let number = lower::number(
-        text.strip_prefix(['-', '+']).unwrap_or(text).trim_start_matches([' ', '\t']),
-    )?;
+    let number = lower::number(text.trim_prefix(['-', '+']).trim_start_matches([' ', '\t']))?;
     Some(match view(&number) {
         View::Int(number) if text.starts_with('-') => Value::int(-number),
         View::Float(number) if text.starts_with('-') => Value::float(-number),

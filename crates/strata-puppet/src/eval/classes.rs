@@ -289,7 +289,7 @@ fn class_name(value: &Value, span: Span) -> Outcome<Key> {
     match name {
         Some("") => Err(Stop::error(span, "the name of a class cannot be empty")),
         Some(name) => {
-            let name = name.strip_prefix("::").unwrap_or(name);
+            let name = name.trim_prefix("::");
             Ok(if is_lower_case(name) { Key::new(name) } else { Key::new(&name.to_lowercase()) })
         }
         None => Err(Stop::error(

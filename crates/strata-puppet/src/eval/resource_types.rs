@@ -227,7 +227,7 @@ pub(crate) fn built_in_types() -> impl Iterator<Item = &'static str> {
 
 fn lower_case(name: Key) -> String {
     let name = name.as_str().unwrap_or_default();
-    name.strip_prefix("::").unwrap_or(name).to_ascii_lowercase()
+    name.trim_prefix("::").to_ascii_lowercase()
 }
 
 fn is_plain(name: &str) -> bool {

@@ -177,9 +177,7 @@ fn is_defined(call: &mut Call<'_, '_>, at: usize) -> Outcome<Value> {
         View::Type(text) if text == "Class" || text == "Resource" => {
             return Err(call.error(&format!("needs a name after `{text}`")));
         }
-        View::Type(text) => {
-            text.strip_prefix("Type[").and_then(|it| it.strip_suffix(']')).unwrap_or(text)
-        }
+        View::Type(text) => text.strip_circumfix("Type[", ']').unwrap_or(text),
         View::Opaque => return Ok(argument.clone()),
         _ => return Err(call.wrong(at, "a name or a reference")),
     };

@@ -256,7 +256,7 @@ pub(super) fn dotted(call: &Call<'_, '_>, mut text: &str) -> Outcome<Vec<Value>>
                 (key.trim().parse().map_or_else(|_| Value::string(key.trim()), Value::int), rest)
             };
         path.push(key);
-        text = rest.strip_prefix('.').unwrap_or(rest);
+        text = rest.trim_prefix('.');
     }
     Ok(path)
 }
@@ -273,7 +273,7 @@ fn getvar(call: &mut Call<'_, '_>) -> Outcome<Value> {
     }
     let text = call.string(0)?;
     let (name, path) = text.split_once('.').unwrap_or((text, ""));
-    let bare = name.strip_prefix("::").unwrap_or(name);
+    let bare = name.trim_prefix("::");
     if !crate::validate::is_variable_name(bare) {
         return Err(call.error("expects a string that starts with the name of a variable"));
     }

@@ -1,7 +1,5 @@
 //! The arguments of functions that are written for Puppet 3, which had fewer kinds of value.
 
-use std::convert::Infallible;
-
 use strata_value::Value;
 
 use crate::value::text::Text;
@@ -15,12 +13,9 @@ pub(super) fn argument(value: &Value) -> Value {
     if !value.contains_capsule() {
         return value.clone();
     }
-    let Ok(converted) = value.replace_leaves::<Infallible>(&mut |_, leaf| {
-        Ok(match view(leaf) {
-            View::Regexp(_) => Some(Text::of(leaf).into_value().at(leaf.origin())),
-            View::Reference(_) => Some(reference::as_passed(leaf)),
-            _ => None,
-        })
-    });
-    converted
+    value.map_leaves(|leaf| match view(leaf) {
+        View::Regexp(_) => Some(Text::of(leaf).into_value().at(leaf.origin())),
+        View::Reference(_) => Some(reference::as_passed(leaf)),
+        _ => None,
+    })
 }

@@ -50,7 +50,7 @@ fn number(call: &Call<'_, '_>) -> Outcome<Value> {
 
 /// Whether a string is like `20` or `-1.5`, with at most one of the separators.
 fn is_decimal(text: &str, separators: &[char]) -> bool {
-    let mut parts = text.strip_prefix('-').unwrap_or(text).splitn(2, separators);
+    let mut parts = text.trim_prefix('-').splitn(2, separators);
     parts.all(|part| !part.is_empty() && part.bytes().all(|it| it.is_ascii_digit()))
 }
 

@@ -190,7 +190,7 @@ fn heredoc_header(header: &str) -> Option<(&str, Style<'_>)> {
     };
     let (tag, syntax) = head.split_once(':').unwrap_or((head, "text"));
     let syntax = syntax.trim_matches(is_blank).as_bytes();
-    let quoted = tag.trim_ascii().strip_prefix('"').and_then(|tag| tag.strip_suffix('"'));
+    let quoted = tag.trim_ascii().strip_circumfix('"', '"');
     let tag = quoted.unwrap_or(tag).trim_ascii();
     let valid = !tag.is_empty()
         && !header.contains(['\r', '\n'])

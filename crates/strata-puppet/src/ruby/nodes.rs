@@ -45,7 +45,7 @@ pub(crate) fn source<'p>(program: &'p Program, node: &Node) -> &'p str {
 
 /// Returns `template` for `function_template`.
 pub(crate) fn called_function(method: &str) -> Option<&str> {
-    method.strip_prefix("real_").unwrap_or(method).strip_prefix("function_")
+    method.trim_prefix("real_").strip_prefix("function_")
 }
 
 /// Lists the expressions that may give a node its value: `b`, `c` and `d` for `a ? b : c || d`.

@@ -103,7 +103,7 @@ impl Validator<'_> {
 
     pub(super) fn parameter(&mut self, parameter: &Expr<'_>) {
         let name = &*parameter.text;
-        let numeric = is_digits(name.strip_prefix("0x").unwrap_or(name));
+        let numeric = is_digits(name.trim_prefix("0x"));
         self.refuse_if(numeric, parameter, "ILLEGAL_NUMERIC_PARAMETER");
         self.refuse_if(!is_local_name(name), parameter, "ILLEGAL_PARAM_NAME");
     }

@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 
 use strata_puppet_types::code::nanoseconds;
+pub(crate) use strata_puppet_types::logic::{all, any};
 use strata_puppet_types::{Type, Version};
 use strata_value::Value;
 
@@ -121,22 +122,4 @@ pub(crate) fn ruby_order(left: &Value, right: &Value) -> Option<Ordering> {
         }
         _ => order(left, right).or_else(|| same(left, right).then_some(Ordering::Equal)),
     }
-}
-
-/// `and` for answers that may be opaque.
-pub(crate) fn all(answers: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
-    any(answers.into_iter().map(|answer| answer.map(|it| !it))).map(|it| !it)
-}
-
-/// `or` for answers that may be opaque.
-pub(crate) fn any(answers: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
-    let mut result = Some(false);
-    for answer in answers {
-        match answer {
-            Some(true) => return Some(true),
-            Some(false) => {}
-            None => result = None,
-        }
-    }
-    result
 }

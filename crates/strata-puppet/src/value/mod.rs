@@ -15,7 +15,6 @@ pub(crate) mod text;
 mod types;
 
 use std::borrow::Cow;
-use std::convert::Infallible;
 
 use arcstr::ArcStr;
 use strata_puppet_types::UNKNOWN;
@@ -124,9 +123,9 @@ pub(crate) fn without_secrecy(value: &Value) -> Value {
         return value.clone();
     }
     let marks = value.marks().without(SECRET);
-    let Ok(plain) = value.reveal(value.marks()).replace_leaves::<Infallible>(&mut |_, leaf| {
-        Ok(leaf.contains_marks().then(|| without_secrecy(leaf)))
-    });
+    let plain = value
+        .reveal(value.marks())
+        .map_leaves(|leaf| leaf.contains_marks().then(|| without_secrecy(leaf)));
     plain.marked(marks)
 }
 

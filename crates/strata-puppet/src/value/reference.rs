@@ -93,7 +93,7 @@ pub(crate) fn capitalized(name: &str) -> String {
 }
 
 fn push_capitalized(name: &str, text: &mut String) {
-    let name = name.strip_prefix("::").unwrap_or(name);
+    let name = name.trim_prefix("::");
     let mut start = text.len();
     text.push_str(name);
     text[start..].make_ascii_lowercase();

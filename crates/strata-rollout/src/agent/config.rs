@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use strata_apply::{Options, is_same_host};
-use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
-use strata_value::{Origin, Value};
+use strata_codec::{Limits, span};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
+use strata_value::Value;
 
 use crate::{Result, code};
 
@@ -303,8 +303,4 @@ fn duration(value: &Value) -> Option<Duration> {
         .filter(|it| *it == 0)
         .or_else(|| strata_ccm::duration::nanoseconds(value.as_str()?))?;
     Some(Duration::from_nanos(nanoseconds.try_into().ok()?).min(LONGEST))
-}
-
-fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }

@@ -137,8 +137,7 @@ impl Signers {
                 ));
             };
             if at == 2 {
-                let namespaces =
-                    words[1].strip_prefix("namespaces=\"").and_then(|it| it.strip_suffix('"'));
+                let namespaces = words[1].strip_circumfix("namespaces=\"", '"');
                 let Some(namespaces) = namespaces.filter(|it| !it.contains(['"', '!'])) else {
                     return Err(wrong(
                         "has an option that Strata does not know",

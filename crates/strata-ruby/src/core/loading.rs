@@ -60,7 +60,7 @@ fn directory(vm: &Vm<'_>) -> Result<String> {
 }
 
 fn require(vm: &Vm<'_>, name: &str) -> Result {
-    let name = name.strip_suffix(".rb").unwrap_or(name);
+    let name = name.trim_suffix(".rb");
     if library::FEATURES.split(' ').chain(UNUSED_LIBRARIES.split(' ')).any(|it| it == name) {
         return Ok(false.into());
     }

@@ -141,7 +141,7 @@ fn expand(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     if !whole.starts_with(['/', '~']) && !vm.is_nil(call.get(1))? {
         let base = path(vm, call.get(1))?;
         if base.starts_with('/') {
-            whole = format!("{}/{whole}", base.strip_suffix('/').unwrap_or(&base));
+            whole = format!("{}/{whole}", base.trim_suffix('/'));
         }
     }
     if whole.starts_with("//") {

@@ -228,7 +228,7 @@ fn new_requirement(vm: &Vm<'_>, call: &Call<'_>) -> Result {
             .into_iter()
             .find(|it| text.starts_with(it))
             .unwrap_or("=");
-        let rest = text.strip_prefix(operator).unwrap_or(text);
+        let rest = text.trim_prefix(operator);
         match Version::parse(vm, rest)? {
             Some(version) if !rest.is_empty() => bounds.push((operator, version)),
             _ => {

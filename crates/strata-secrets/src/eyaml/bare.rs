@@ -25,8 +25,7 @@ fn openssh_key(bytes: &[u8]) -> Option<PrivateKey> {
     if cipher != b"none" || kind != b"ssh-rsa" || p.len().max(q.len()) > 1025 {
         return None;
     }
-    let number =
-        |bytes: &[u8]| BoxedUint::from_be_slice_vartime(bytes.strip_prefix(&[0]).unwrap_or(bytes));
+    let number = |bytes: &[u8]| BoxedUint::from_be_slice_vartime(bytes.trim_prefix(&[0]));
     PrivateKey::from_p_q(number(p), number(q), number(e)).ok()
 }
 

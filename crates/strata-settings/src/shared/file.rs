@@ -1,11 +1,11 @@
 //! Reads one file of settings. To add a format, add a variant to [`Format`] and follow the compiler.
 
 use strata_codec::yaml::{self, Flavor};
-use strata_codec::{Document, Limits, json};
+use strata_codec::{Document, Limits, json, span};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::{Entry, Map, Value};
 
-use super::{span, toml};
+use super::toml;
 
 /// The format of a file of settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

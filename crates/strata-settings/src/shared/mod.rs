@@ -10,8 +10,8 @@ mod written;
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
-use strata_diagnostics::{SourceFile, Span};
-use strata_value::{Origin, Value};
+use strata_diagnostics::SourceFile;
+use strata_value::Value;
 
 pub use file::{Format, parse_yaml, read, settings_in};
 pub use merge::overlay;
@@ -21,9 +21,4 @@ pub use written::AsWritten;
 pub fn yaml_value(text: &str) -> Option<Value> {
     let file = SourceFile::without_place("", text.into());
     Some(yaml::read(&file, Flavor::Core, &Limits::default()).ok()?.value)
-}
-
-/// Returns the location at which a value or a key starts.
-pub(crate) fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }

@@ -76,8 +76,9 @@ fn bucket_and_key(text: &str, url: &url::Url<'_>) -> Result<(String, String), Ad
     if url.host.is_empty() {
         return Err(AddressError::NoBucket { address: redact(text) });
     }
-    let key = url::decode(url.path.strip_prefix('/').unwrap_or(url.path)).ok_or_else(|| {
-        AddressError::Malformed { address: redact(text), why: "the key is not valid UTF-8" }
+    let key = url::decode(url.path.trim_prefix('/')).ok_or_else(|| AddressError::Malformed {
+        address: redact(text),
+        why: "the key is not valid UTF-8",
     })?;
     if key.is_empty() {
         return Err(AddressError::NoKey { address: redact(text) });

@@ -89,7 +89,7 @@ fn check_host(text: &str) -> Result<(), Reason> {
     } else {
         &text[text.rfind(':').unwrap_or(text.len())..]
     };
-    let digits = port.strip_prefix(':').unwrap_or(port);
+    let digits = port.trim_prefix(':');
     if (!port.is_empty() && !port.starts_with(':')) || !digits.bytes().all(|b| b.is_ascii_digit()) {
         return Err("the port is not a number");
     }

@@ -6,6 +6,7 @@ use std::path::{Component, Path};
 use std::sync::Arc;
 
 use flate2::read::MultiGzDecoder;
+use strata_files::path::file_name;
 use tar::EntryType;
 
 use super::document::{Fetched, Freshness};
@@ -72,7 +73,7 @@ impl Archive {
             (main, main_name, files)
         } else {
             let path = name.split('?').next().unwrap_or_default();
-            let main = path.rsplit('/').next().unwrap_or_default().to_owned();
+            let main = file_name(path).to_owned();
             (main.clone(), name.clone(), HashMap::from([(main, bytes)]))
         };
         Ok(Archive { name: name.into(), main, main_name, not_kept, files })

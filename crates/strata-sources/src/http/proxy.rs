@@ -103,7 +103,7 @@ fn split_port(entry: &str) -> (&str, Option<u16>) {
 
 /// Normalizes a host as URLs do, to lowercase ASCII.
 fn canonical(name: &str) -> Option<String> {
-    let name = name.strip_prefix('*').unwrap_or(name).trim_matches('.');
+    let name = name.trim_prefix('*').trim_matches('.');
     if name.contains(['/', '?', '#', '@', '\\']) {
         return None;
     }

@@ -59,7 +59,7 @@ impl Connection {
         let mut entries: BTreeMap<String, Vec<u8>> = BTreeMap::new();
         let mut bytes = 0;
         let take = |message: &async_nats::Message| {
-            let key = message.subject.strip_prefix(&prefix).unwrap_or(&message.subject);
+            let key = message.subject.trim_prefix(&prefix);
             // A key that changes meanwhile arrives again.
             if let Some(outdated) = entries.remove(key) {
                 bytes -= key.len() + outdated.len();

@@ -137,7 +137,7 @@ pub(super) fn promisor(root: &Path) -> Result<Option<String>, RevisionError> {
     let settings = command(root, &["config", "--get-regexp", pattern]).output()?.stdout;
     let remote = |setting: &str| match setting.split_once(' ')? {
         ("extensions.partialclone", remote) => Some(remote.to_owned()),
-        (name, "true") => Some(name.strip_prefix("remote.")?.strip_suffix(".promisor")?.to_owned()),
+        (name, "true") => Some(name.strip_circumfix("remote.", ".promisor")?.to_owned()),
         _ => None,
     };
     Ok(String::from_utf8_lossy(&settings).lines().find_map(remote))

@@ -97,13 +97,13 @@ impl Objects {
     /// This takes a process for each file, because a batch gives the size before the conversion.
     pub(super) fn read_converted(&self, id: &str, path: &Path) -> Result<Vec<u8>, RevisionError> {
         let mut option = std::ffi::OsString::from("--path=");
-        option.push(path.strip_prefix(&self.root).unwrap_or(path));
+        option.push(path.trim_prefix(&self.root));
         git::output(git::command(&self.root, &["cat-file", "--filters"]).arg(option).arg(id))
     }
 
     /// Whether git would store a file with other bytes than the disk has.
     pub(super) fn converts(&self, path: &Path) -> Result<bool, RevisionError> {
-        let name = path.strip_prefix(&self.root).unwrap_or(path);
+        let name = path.trim_prefix(&self.root);
         let id = |arguments: &[&str]| git::output(git::command(&self.root, arguments).arg(name));
         Ok(id(&["hash-object", "--"])? != id(&["hash-object", "--no-filters", "--"])?)
     }

@@ -159,7 +159,7 @@ impl WorkTree {
     }
 
     pub(super) fn path(&self, name: &[u8]) -> PathBuf {
-        self.root.join(git::path(name.strip_suffix(b"/").unwrap_or(name)))
+        self.root.join(git::path(name.trim_suffix(b"/")))
     }
 
     /// Lists a commit's files. See "Output format" in git-ls-tree(1).

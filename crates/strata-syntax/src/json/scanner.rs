@@ -107,7 +107,7 @@ fn word_len(text: &[u8]) -> usize {
 
 /// Checks the number grammar of RFC 8259, section 6.
 pub(super) fn is_number(text: &[u8]) -> bool {
-    let text = text.strip_prefix(b"-").unwrap_or(text);
+    let text = text.trim_prefix(b"-");
     let (whole, rest) = digits(text);
     if whole.is_empty() || whole.len() > 1 && whole[0] == b'0' {
         return false;

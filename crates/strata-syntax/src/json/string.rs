@@ -53,8 +53,8 @@ pub(super) fn string_error(token: &str) -> Option<StringError> {
 ///
 /// An unpaired surrogate becomes U+FFFD. Invalid escapes are left unchanged.
 pub(super) fn decode(token: &str) -> Cow<'_, str> {
-    let text = token.strip_prefix('"').unwrap_or(token);
-    let text = text.strip_suffix('"').unwrap_or(text);
+    let text = token.trim_prefix('"');
+    let text = text.trim_suffix('"');
     let Some(first) = text.find('\\') else { return Cow::Borrowed(text) };
     let mut out = String::with_capacity(text.len());
     out.push_str(&text[..first]);

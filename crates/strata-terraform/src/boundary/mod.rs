@@ -129,7 +129,7 @@ impl Module {
             rest = inner;
         }
         let lifecycle = module.declarations.blocks().texts.get(&format!("{rest}.lifecycle"))?;
-        let is_protected = member(lifecycle.written.as_ref()?, "prevent_destroy")?.as_bool()?;
+        let is_protected = lifecycle.written.as_ref()?.member("prevent_destroy")?.as_bool()?;
         is_protected.then_some(lifecycle.span)
     }
 
@@ -184,7 +184,7 @@ impl Module {
 
     fn missing_paths_of_unit(&self, top: &str) -> Vec<MissingPath> {
         let Some(unit) = &self.configuration.unit else { return Vec::new() };
-        let Some(paths) = member(&unit.settings, "missing").and_then(Value::as_seq) else {
+        let Some(paths) = unit.settings.member("missing").and_then(Value::as_seq) else {
             return Vec::new();
         };
         let mut missing = Vec::new();
@@ -201,8 +201,8 @@ impl Module {
 
     fn may_be_excluded(&self) -> bool {
         let Some(unit) = &self.configuration.unit else { return false };
-        let exclusion = member(&unit.settings, "exclude").and_then(|block| member(block, "if"));
-        let mut conditions = exclusion.into_iter().chain(member(&unit.settings, "skip"));
+        let exclusion = unit.settings.member("exclude").and_then(|block| block.member("if"));
+        let mut conditions = exclusion.into_iter().chain(unit.settings.member("skip"));
         conditions.any(|condition| condition.as_bool() != Some(false))
     }
 }
@@ -225,7 +225,7 @@ impl Boundary {
                 stale.push(StaleValue {
                     old_name: old_name.clone(),
                     new_name: new_name.to_owned(),
-                    span: value.origin().address().map_or(Span::NONE, Span::at),
+                    span: strata_codec::span(value.origin()),
                 });
             }
         }
@@ -263,8 +263,4 @@ impl Boundary {
         }
         unset_successor
     }
-}
-
-fn member<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {
-    value.as_map()?.get(Key::new(name))
 }

@@ -6,8 +6,8 @@ use strata_diagnostics::{SourceMap, Span};
 use strata_syntax::{Parsed, ast};
 use strata_value::{Key, Map, Step, Value};
 
+use super::StateAddress;
 use super::statements::{self, Statement};
-use super::{StateAddress, member};
 use crate::blocks::Block;
 use crate::declarations::Declarations;
 use crate::expression::Reference;
@@ -225,7 +225,7 @@ fn arguments_of(run: &mut Run<'_, '_>, block: &Block, place: &Place<'_>) -> Valu
 }
 
 fn has_default(arguments: &Value, output: Option<Key>) -> bool {
-    let Some(defaults) = member(arguments, "defaults") else { return false };
+    let Some(defaults) = arguments.member("defaults") else { return false };
     match (defaults.as_map(), output) {
         (Some(defaults), Some(output)) => defaults.get(output).is_some(),
         _ => true,

@@ -7,7 +7,6 @@ use strata_files::path;
 use strata_syntax::schema::{Body, Schema};
 use strata_value::{Key, Map, Value};
 
-use super::member;
 use crate::Expression;
 use crate::configuration::Configuration;
 use crate::declarations::with_body;
@@ -114,7 +113,7 @@ impl StateAddress {
     pub(super) fn of_root(run: &mut Run<'_, '_>) -> Self {
         let configuration = run.configuration;
         let unit = configuration.unit.as_deref();
-        let remote_state = unit.and_then(|unit| member(&unit.settings, "remote_state"));
+        let remote_state = unit.and_then(|unit| unit.settings.member("remote_state"));
         let mut state = if let Some(block) = remote_state {
             Self::of_arguments(block, configuration)
         } else if let Some((backend, settings)) = backend_in_code(run) {
@@ -134,7 +133,7 @@ impl StateAddress {
 
     /// Finds the state that the arguments of a `terraform_remote_state` name.
     pub(super) fn of_reader(arguments: &Value, configuration: &Configuration) -> Self {
-        let workspace = match member(arguments, "workspace") {
+        let workspace = match arguments.member("workspace") {
             None => Workspace::Named("default".to_owned()),
             Some(_) => setting(arguments, "workspace").map_or(Workspace::Unknown, Workspace::Named),
         };
@@ -143,7 +142,7 @@ impl StateAddress {
 
     /// Reads a block with the arguments `backend` and `config`.
     fn of_arguments(block: &Value, configuration: &Configuration) -> Self {
-        match (setting(block, "backend"), member(block, "config")) {
+        match (setting(block, "backend"), block.member("config")) {
             (Some(backend), Some(settings)) => Self::new(&backend, settings, configuration),
             _ => Self::default(),
         }
@@ -166,7 +165,7 @@ impl StateAddress {
 
 /// Returns the absolute path of a state in the backend `local`.
 fn local_file(settings: &Value, configuration: &Configuration) -> Option<String> {
-    let written = match settings.as_map()?.get(Key::new("path")) {
+    let written = match settings.member("path") {
         Some(_) => setting(settings, "path")?,
         None => LOCAL_FILE.to_owned(),
     };
@@ -181,7 +180,7 @@ fn local_file(settings: &Value, configuration: &Configuration) -> Option<String>
 fn setting(settings: &Value, path: &str) -> Option<String> {
     let (mut value, _) = settings.unmark_deep();
     for name in path.split('.') {
-        value = member(&value, name)?.clone();
+        value = value.member(name)?.clone();
     }
     value.as_str().filter(|text| !text.is_empty()).map(str::to_owned)
 }
@@ -207,7 +206,7 @@ fn workspace_of(configuration: &Configuration) -> Workspace {
 /// Whether the hooks or the `extra_arguments` of a unit may choose another workspace or backend.
 fn may_redirect_state(settings: &Value) -> bool {
     for name in ["extra_arguments", "before_hook", "after_hook"] {
-        let Some(blocks) = member(settings, name) else { continue };
+        let Some(blocks) = settings.member(name) else { continue };
         for (path, leaf) in blocks.unmark_deep().0.leaves() {
             let words = format!("{path} {}", leaf.as_str().unwrap_or_default()).to_lowercase();
             if words.contains("workspace") || words.contains("backend-config") {

@@ -124,7 +124,7 @@ pub(super) fn paths_in(kind: ArgumentKind, text: &str) -> Vec<String> {
     let words = with_words.split(is_separator).filter(|it| is_command || it.contains('/'));
     let mut paths = Vec::new();
     for part in words.chain([text]) {
-        let part = part.strip_prefix("file://").unwrap_or(part).replace('*', &ANY.to_string());
+        let part = part.trim_prefix("file://").replace('*', &ANY.to_string());
         // Most unknown strings are names and ids, so one must start like a path.
         let is_path = match part.split_once(ANY) {
             Some((start, _)) => start.contains('/'),

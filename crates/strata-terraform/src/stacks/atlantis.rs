@@ -6,7 +6,7 @@ use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::Diagnostics;
 use strata_files::path;
-use strata_value::{Key, Value};
+use strata_value::Value;
 
 use super::{ATLANTIS_FILE, StackDefinition, Survey};
 use crate::arguments::{Setting, settings_in};
@@ -130,7 +130,7 @@ fn add_file(stack: &mut StackDefinition, name: &str, survey: &Survey<'_>) {
 /// Follows a path of keys into nested objects.
 fn value_at<'v>(mut value: &'v Value, keys: &[&str]) -> Option<&'v Value> {
     for key in keys {
-        value = value.as_map()?.get(Key::new(key))?;
+        value = value.member(key)?;
     }
     Some(value)
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_files::path;
+use strata_files::path::file_name;
 
 use super::outlook::Exits;
 use super::{Checkout, Survey};
@@ -120,7 +121,7 @@ impl<'s> TfvarsFile<'s> {
     ///
     /// For example, `vars/live.tfvars` names `envs/live`, and `live/network.tfvars` names `stacks/network`.
     pub(super) fn names_root(&self, root: &str) -> bool {
-        let name = root.rsplit('/').next().unwrap_or(root);
+        let name = file_name(root);
         !GENERIC_WORDS.contains(&name) && self.words().any(|word| word == name)
     }
 
@@ -140,7 +141,7 @@ impl<'s> TfvarsFile<'s> {
 }
 
 fn stem_of(path: &str) -> &str {
-    let name = path.rsplit('/').next().unwrap_or(path);
+    let name = file_name(path);
     name.trim_end_matches(".json").trim_end_matches(".tfvars")
 }
 

@@ -12,7 +12,7 @@ use super::autoinclude::Autoinclude;
 use super::file::{Block, error};
 use super::frame::Frame;
 use super::instances::Instances;
-use super::{STACK_DIRECTORY, bool_member, member, resolved};
+use super::{STACK_DIRECTORY, bool_member, resolved};
 use crate::configuration::object;
 
 /// One instance of a `unit` or a `stack` block.
@@ -88,7 +88,7 @@ pub(super) fn of_blocks(
 impl Declaration {
     fn of(block: &Block, frame: &Frame, destination: String) -> Result<Self, Diagnostics> {
         let attributes = Value::object(frame.body(&block.body)?);
-        let Some(source) = member(&attributes, "source") else {
+        let Some(source) = attributes.member("source") else {
             return Err(invalid(block, "the block lacks `source` or `path`", "set both"));
         };
         Ok(Self {
@@ -96,7 +96,7 @@ impl Declaration {
             destination,
             source: source.clone(),
             starts_at_original: bool_member(&attributes, "update_source_with_cas") == Some(true),
-            values: member(&attributes, "values").cloned(),
+            values: attributes.member("values").cloned(),
             autoinclude: block.autoinclude.as_ref().map(|body| frame.autoinclude(Arc::clone(body))),
         })
     }

@@ -3,12 +3,13 @@
 //! Only the state of the other unit has its outputs, so they are unknown. The exception is a *mocked*
 //! dependency: one that is disabled or sets `skip_outputs`. Its outputs are its `mock_outputs`.
 
+use strata_files::path::file_name;
 use strata_value::{Entry, Key, Map, Value};
 
 use super::frame::Frame;
 use super::merge::span_of;
 use super::session::Session;
-use super::{UNIT_FILE, bool_member, cloned_entries, entries_of, member, resolved, string_member};
+use super::{UNIT_FILE, bool_member, cloned_entries, entries_of, resolved, string_member};
 use crate::boundary::{Fallback, OutputRead, OutputSource};
 use crate::configuration::object;
 use crate::traces::Trace;
@@ -29,7 +30,7 @@ pub(super) struct DependencyBlock<'s> {
 impl DependencyBlock<'_> {
     /// Returns the path of the other unit's file.
     pub(super) fn into_unit_file(self) -> String {
-        let last_name = self.directory.rsplit('/').next().unwrap_or_default();
+        let last_name = file_name(&self.directory);
         if last_name.contains(".hcl") {
             self.directory
         } else {
@@ -56,7 +57,7 @@ pub(super) fn enabled<'s>(settings: &'s Map, start: &str) -> Vec<DependencyBlock
 
 /// Lists the known instances of a block with their keys. One without `expansion` is its own instance.
 pub(super) fn instances_of(block: &Value) -> Vec<(Option<Key>, &Value)> {
-    match member(block, INSTANCES) {
+    match block.member(INSTANCES) {
         Some(all) => entries_of(Some(all)).iter().map(|it| (Some(it.key), &it.value)).collect(),
         None => vec![(None, block)],
     }
@@ -66,7 +67,7 @@ pub(super) fn instances_of(block: &Value) -> Vec<(Option<Key>, &Value)> {
 pub(super) fn only_ordering<'s>(settings: &'s Map, start: &str) -> Vec<DependencyBlock<'s>> {
     let name = Key::new("dependencies");
     let Some(block) = settings.get(name) else { return Vec::new() };
-    let Some(paths) = member(block, "paths").and_then(Value::as_seq) else { return Vec::new() };
+    let Some(paths) = block.member("paths").and_then(Value::as_seq) else { return Vec::new() };
     let mut dependencies = Vec::new();
     for path in paths.iter().filter_map(Value::as_str) {
         let directory = directory_of(start, path);
@@ -78,7 +79,7 @@ pub(super) fn only_ordering<'s>(settings: &'s Map, start: &str) -> Vec<Dependenc
 /// Resolves the path of a unit, which may name either its directory or its file.
 fn directory_of(start: &str, path: &str) -> String {
     let absolute = resolved(start, path);
-    absolute.strip_suffix("/terragrunt.hcl").unwrap_or(&absolute).to_owned()
+    absolute.trim_suffix("/terragrunt.hcl").to_owned()
 }
 
 /// Lists the dependencies whose real outputs are used.
@@ -95,7 +96,7 @@ pub(super) fn variable(session: &Session, settings: &Map) -> Value {
     };
     Value::object(blocks.map_values(|_, entry| {
         let name = entry.key.to_string();
-        let Some(all) = member(&entry.value, INSTANCES) else {
+        let Some(all) = entry.value.member(INSTANCES) else {
             return with_outputs(session, &name, &entry.value);
         };
         let Some(instances) = all.as_map() else { return all.clone() };
@@ -112,14 +113,14 @@ fn with_outputs(session: &Session, name: &str, block: &Value) -> Value {
     let cause = Cause { source: Source::Name, address, span: span_of(block) };
     // Mocks apply only while the other unit has no outputs, so the path alone identifies the outputs.
     // But a setting that is unknown may turn the mocks on, and then the whole block matters.
-    let identifying = match member(block, "config_path") {
+    let identifying = match block.member("config_path") {
         Some(path) if !block.contains_unknown() => path,
         _ => block,
     };
     let trace = Trace { causes: vec![cause], ..traces.of(identifying) };
     let unknown = traces.attach(Value::dynamic(), block.origin(), trace);
     let outputs = if is_mocked(block) {
-        member(block, "mock_outputs").cloned().unwrap_or_else(|| object([]))
+        block.member("mock_outputs").cloned().unwrap_or_else(|| object([]))
     } else {
         unknown.clone()
     };
@@ -130,7 +131,7 @@ fn with_outputs(session: &Session, name: &str, block: &Value) -> Value {
 /// Notes the outputs of other units that the file of a frame reads.
 pub(super) fn note_outputs(frame: &Frame, blocks: &Map, start: &str) {
     for DependencyBlock { block, directory, .. } in enabled(blocks, start) {
-        if member(block, "enabled").is_some_and(|flag| !flag.is_known()) {
+        if block.member("enabled").is_some_and(|flag| !flag.is_known()) {
             frame.session.notes().footprint.optional_dependencies.insert(directory);
         }
     }
@@ -171,15 +172,15 @@ fn fallback_for(block: &Value, output: Key) -> Fallback {
     if block.contains_unknown() {
         return Fallback::Always;
     }
-    let is_mocked = entries_of(member(block, "mock_outputs")).iter().any(|mock| mock.key == output);
-    let is_for_apply = match member(block, "mock_outputs_allowed_terraform_commands")
-        .and_then(Value::as_seq)
-    {
-        Some(commands) => {
-            commands.is_empty() || commands.iter().any(|command| command.as_str() == Some("apply"))
-        }
-        None => true,
-    };
+    let is_mocked = entries_of(block.member("mock_outputs")).iter().any(|mock| mock.key == output);
+    let is_for_apply =
+        match block.member("mock_outputs_allowed_terraform_commands").and_then(Value::as_seq) {
+            Some(commands) => {
+                commands.is_empty()
+                    || commands.iter().any(|command| command.as_str() == Some("apply"))
+            }
+            None => true,
+        };
     let is_merged = match string_member(block, "mock_outputs_merge_strategy_with_state") {
         Some(strategy) => strategy != "no_merge",
         None => bool_member(block, "mock_outputs_merge_with_state") == Some(true),

@@ -17,7 +17,7 @@ use super::functions::FunctionContext;
 use super::include::{self, Include, IncludeLocation};
 use super::merge::{Merger, PartialObject, Strategy};
 use super::session::Session;
-use super::{autoinclude, cloned_entries, dependency, entries_of, member};
+use super::{autoinclude, cloned_entries, dependency, entries_of};
 
 /// An evaluated file of Terragrunt.
 #[derive(Clone, Debug, Default)]
@@ -209,7 +209,7 @@ impl Config {
     }
 
     pub(super) fn in_terraform_block(&self, name: &str) -> Option<&Value> {
-        member(self.settings.get(Key::new("terraform"))?, name)
+        self.settings.get(Key::new("terraform"))?.member(name)
     }
 
     /// Returns the object that another file gets through `include` or `read_terragrunt_config`.

@@ -10,7 +10,7 @@ use strata_value::{Key, Map, Value};
 use super::evaluate::Config;
 use super::frame::pattern_of;
 use super::session::Session;
-use super::{entries_of, member, resolved};
+use super::{entries_of, resolved};
 use crate::arguments::{self, Setting};
 use crate::review::ANY;
 use crate::traces::Traces;
@@ -113,13 +113,13 @@ pub(super) fn note_variable_files(config: &Config, session: &Session) {
 }
 
 fn all_env_vars(config: &Config) -> impl Iterator<Item = &Value> {
-    blocks_for_plan(config).filter_map(|block| member(block, "env_vars"))
+    blocks_for_plan(config).filter_map(|block| block.member("env_vars"))
 }
 
 /// Lists the `extra_arguments` blocks that a plan or its apply may get.
 fn blocks_for_plan(config: &Config) -> impl Iterator<Item = &Value> {
     config.terraform_blocks("extra_arguments").filter(|block| {
-        let Some(commands) = member(block, "commands").and_then(Value::as_seq) else { return true };
+        let Some(commands) = block.member("commands").and_then(Value::as_seq) else { return true };
         commands.iter().any(may_be_plan_or_apply)
     })
 }
@@ -133,7 +133,7 @@ fn written_options(config: &Config) -> Vec<WrittenOption> {
     let mut options = Vec::new();
     for block in blocks_for_plan(config) {
         for attribute in ["arguments", "required_var_files", "optional_var_files"] {
-            let Some(list) = member(block, attribute) else { continue };
+            let Some(list) = block.member(attribute) else { continue };
             let is_optional = attribute == "optional_var_files";
             for setting in settings_in_list(attribute, list) {
                 options.push(WrittenOption { setting, is_optional, list: list.clone() });

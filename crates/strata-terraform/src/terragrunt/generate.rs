@@ -14,7 +14,7 @@ use super::evaluate::Config;
 use super::file::error;
 use super::generated_text::{KNOWN_CODE, UNKNOWN_PARTS};
 use super::merge::span_of;
-use super::{Unit, bool_member, cloned_entries, entries_of, member, resolved, string_member};
+use super::{Unit, bool_member, cloned_entries, entries_of, resolved, string_member};
 use crate::declarations::stem;
 
 /// Terragrunt starts the files that it writes with these words.
@@ -34,7 +34,7 @@ impl Unit {
         for entry in enabled_blocks(config) {
             if may_be_unknown_code(&entry.value) {
                 places.insert(format!("{PLACE_PREFIX}{}", entry.key));
-            } else if member(&entry.value, KNOWN_CODE).is_some() {
+            } else if entry.value.member(KNOWN_CODE).is_some() {
                 places.insert(format!("{PARTIAL_PREFIX}{}", entry.key));
             }
         }
@@ -140,7 +140,7 @@ fn may_be_unknown_code(block: &Value) -> bool {
 
 /// Whether it is known what a block writes, apart from some values in its code.
 fn is_known(block: &Value) -> bool {
-    let has_known_code = member(block, KNOWN_CODE).is_some();
+    let has_known_code = block.member(KNOWN_CODE).is_some();
     let is_known = |entry: &Entry| {
         (has_known_code && matches!(entry.key.as_str(), Some("contents" | UNKNOWN_PARTS)))
             || !entry.value.contains_unknown()
@@ -167,7 +167,7 @@ pub(super) fn blocks_not_shown_in_module(config: &Config) -> Map {
             is_known(block) && string_member(block, "path").is_some_and(is_loaded_by_terraform);
         if !is_shown {
             blocks.push((*name, block.clone()));
-        } else if let Some(parts) = member(block, UNKNOWN_PARTS) {
+        } else if let Some(parts) = block.member(UNKNOWN_PARTS) {
             blocks.push((*name, parts.clone()));
         }
     }

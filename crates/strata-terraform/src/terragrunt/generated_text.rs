@@ -13,7 +13,6 @@ use strata_value::{Type, Value, convert};
 
 use super::code::AttributeCode;
 use super::frame::Frame;
-use super::member;
 use crate::items::iterators;
 
 /// The member of a block that has the code with the calls.
@@ -92,9 +91,9 @@ impl Frame {
                     for iterator in all.ok()?? {
                         let mut inner = self.clone();
                         if let Some(key) = key {
-                            inner.define(key, member(&iterator, "key")?.clone());
+                            inner.define(key, iterator.member("key")?.clone());
                         }
-                        inner.define(value, member(&iterator, "value")?.clone());
+                        inner.define(value, iterator.member("value")?.clone());
                         inner.add_parts(body, values)?;
                     }
                 }

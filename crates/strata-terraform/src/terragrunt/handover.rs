@@ -9,7 +9,7 @@ use strata_value::{Key, Map, Value};
 
 use super::evaluate::Config;
 use super::extra_arguments::{self, Argument};
-use super::{Unit, cloned_entries, dependency, entries_of, generate, member};
+use super::{Unit, cloned_entries, dependency, entries_of, generate};
 use crate::RemoteCall;
 use crate::traces::Traces;
 
@@ -117,7 +117,7 @@ fn shown_settings(config: &Config) -> Value {
             (Some("dependency"), Some(blocks)) => {
                 let mut paths = Vec::new();
                 for (_, block) in blocks.iter().flat_map(|it| dependency::instances_of(&it.value)) {
-                    paths.extend(member(block, "config_path").cloned());
+                    paths.extend(block.member("config_path").cloned());
                 }
                 settings.push((entry.key, Value::tuple(paths)));
             }

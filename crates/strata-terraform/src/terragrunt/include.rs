@@ -13,7 +13,7 @@ use super::frame::Frame;
 use super::functions::FunctionContext;
 use super::merge::Strategy;
 use super::session::Session;
-use super::{EnvFallback, bool_member, dependency, member, resolved, string_member};
+use super::{EnvFallback, bool_member, dependency, resolved, string_member};
 use crate::configuration::object;
 
 /// An `include` block, with the file that it names.
@@ -99,7 +99,7 @@ impl Include {
                 return Err(invalid(block.span, "the `merge_strategy` is not valid", hint));
             }
         };
-        let path = match member(&attributes, "path") {
+        let path = match attributes.member("path") {
             Some(path) if !path.is_known() || path.as_str().is_some() => path,
             _ => return Err(invalid(block.span, "the include has no `path`", "name a file")),
         };

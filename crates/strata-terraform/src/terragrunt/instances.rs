@@ -5,7 +5,6 @@ use strata_value::{Key, Map, Type, Value, convert};
 
 use super::file::{Block, error};
 use super::frame::Frame;
-use super::member;
 use crate::configuration::object;
 use crate::items::iterators;
 use crate::limits::MAX_COMPONENTS;
@@ -48,11 +47,7 @@ impl Frame {
                 return Ok(Instances::Unknown(written));
             };
             for each in all {
-                variables.push((
-                    member(&each, "key").cloned().unwrap_or(Value::NULL),
-                    "each",
-                    each,
-                ));
+                variables.push((each.member("key").cloned().unwrap_or(Value::NULL), "each", each));
             }
         }
         if variables.len() > MAX_COMPONENTS {

@@ -199,7 +199,7 @@ impl Merger<'_> {
 }
 
 pub(super) fn span_of(value: &Value) -> Span {
-    value.origin().address().map_or(Span::NONE, Span::at)
+    strata_codec::span(value.origin())
 }
 
 /// Merges two values with [`merge_maps`] if both are objects. Otherwise `upper` wins.

@@ -285,7 +285,7 @@ impl Unit {
     pub(crate) fn dependency_files(&self) -> Vec<(String, Origin)> {
         let with_origin = |dependency: DependencyBlock<'_>| {
             let origin =
-                member(dependency.block, "config_path").unwrap_or(dependency.block).origin();
+                dependency.block.member("config_path").unwrap_or(dependency.block).origin();
             (dependency.into_unit_file(), origin)
         };
         self.dependencies().into_iter().map(with_origin).collect()
@@ -295,7 +295,7 @@ impl Unit {
     pub(crate) fn origin_of_source(&self) -> Origin {
         let settings = self.config.as_ref().ok().map(|config| &config.settings);
         let terraform = settings.and_then(|settings| settings.get(Key::new("terraform")));
-        let source = terraform.and_then(|terraform| member(terraform, "source"));
+        let source = terraform.and_then(|terraform| terraform.member("source"));
         source.or(self.template_source.as_ref()).map_or(Origin::NONE, Value::origin)
     }
 
@@ -331,7 +331,7 @@ fn looks_like_relative_path(text: &str) -> bool {
 fn note_files_of_hooks(config: &Config, session: &Session) {
     for kind in ["before_hook", "after_hook"] {
         for hook in config.terraform_blocks(kind) {
-            if let Some(words) = member(hook, "execute").and_then(Value::as_seq) {
+            if let Some(words) = hook.member("execute").and_then(Value::as_seq) {
                 session.may_run(&session.unit_directory, words);
             }
         }
@@ -409,16 +409,12 @@ fn resolved(start: &str, path: &str) -> String {
     path::clean(&path::join(start, path))
 }
 
-fn member<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {
-    value.as_map()?.get(Key::new(name))
-}
-
 fn string_member<'v>(value: &'v Value, name: &str) -> Option<&'v str> {
-    member(value, name)?.as_str()
+    value.member(name)?.as_str()
 }
 
 fn bool_member(value: &Value, name: &str) -> Option<bool> {
-    member(value, name)?.as_bool()
+    value.member(name)?.as_bool()
 }
 
 /// Returns the entries of an object. A missing value, or one of another type, has none.

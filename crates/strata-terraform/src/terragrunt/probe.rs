@@ -13,7 +13,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::SourceFile;
-use strata_files::path::{self, below};
+use strata_files::path::{self, below, file_name};
 use strata_files::{Entries, Files as _};
 use strata_syntax::ast::{self, BinaryOperator};
 use strata_syntax::{Parsed, schema};
@@ -150,7 +150,7 @@ pub(super) fn found_values(session: &Session, inputs: &Map) -> BTreeMap<String, 
     let footprint = &notes.footprint;
     let mut by_marker = notes.choices;
     for pattern in &notes.marked_paths {
-        let name = pattern.rsplit('/').next().unwrap_or_default();
+        let name = file_name(pattern);
         let is_only_markers = name.split(DELIMITER).step_by(2).all(str::is_empty);
         let fitting = if is_only_markers {
             files_for_whole_name(session, footprint, pattern)
@@ -208,7 +208,7 @@ fn files_for_whole_name(
     let Some(default) = defaults.iter().flatten().find(|default| !default.is_empty()) else {
         let fitting = fitting_files(session, pattern);
         let extensions: BTreeSet<_> = fitting.iter().map(|file| extension(&file.path)).collect();
-        let has_code = fitting.iter().any(|file| Listing::is_code(last_name(&file.path)));
+        let has_code = fitting.iter().any(|file| Listing::is_code(file_name(&file.path)));
         let are_alike = extensions.len() == 1 && !extensions.contains(&None) && !has_code;
         return if are_alike { fitting } else { Vec::new() };
     };
@@ -216,7 +216,7 @@ fn files_for_whole_name(
         return Vec::new();
     };
     let marker = marker(variable);
-    let directory = default.strip_suffix(last_name(default)).unwrap_or_default();
+    let directory = default.strip_suffix(file_name(default)).unwrap_or_default();
     let like_default = format!("{directory}{marker}.{extension}");
     let mut fitting =
         fitting_files(session, &path::clean(&pattern.replace(&marker, &like_default)));
@@ -228,12 +228,8 @@ fn files_for_whole_name(
     fitting
 }
 
-fn last_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
-}
-
 fn extension(path: &str) -> Option<&str> {
-    Some(last_name(path).rsplit_once('.')?.1)
+    Some(file_name(path).rsplit_once('.')?.1)
 }
 
 /// Lists the files of the repository that fit an absolute path with markers. A marker stands for no `/`.

@@ -2,7 +2,7 @@
 
 use strata_value::{Key, Map, Value};
 
-use super::{Unit, member, resolved};
+use super::{Unit, resolved};
 use crate::Cause;
 
 impl Unit {
@@ -26,7 +26,7 @@ impl Unit {
     pub(crate) fn variable_files(&self) -> Vec<String> {
         let Ok(config) = &self.config else { return Vec::new() };
         let terraform = config.settings.get("terraform".into());
-        let Some(blocks) = terraform.and_then(|block| member(block, "extra_arguments")) else {
+        let Some(blocks) = terraform.and_then(|block| block.member("extra_arguments")) else {
             return Vec::new();
         };
         let mut files = Vec::new();
@@ -34,7 +34,7 @@ impl Unit {
             if let Some(argument) = leaf.as_str()
                 && argument.rsplit('.').next() == Some("json")
             {
-                let file = argument.strip_prefix("-var-file=").unwrap_or(argument);
+                let file = argument.trim_prefix("-var-file=");
                 files.push(resolved(&self.footprint.directory, file));
             }
         }

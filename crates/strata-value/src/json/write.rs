@@ -194,7 +194,7 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
             CapsuleData::Text(text) => write_string(text, self.out),
             CapsuleData::Bytes(bytes) => {
                 self.out.write_char('"')?;
-                write_base64(bytes, self.out)?;
+                self.out.write_str(&crate::base64::encode(bytes))?;
                 self.out.write_char('"')
             }
         }
@@ -288,42 +288,4 @@ pub fn write_string<W: fmt::Write + ?Sized>(text: &str, out: &mut W) -> fmt::Res
     }
     out.write_str(&text[plain..])?;
     out.write_char('"')
-}
-
-const BASE64_DIGITS: &[u8; 64] =
-    b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-/// Writes padded Base64 (RFC 4648 §4).
-fn write_base64<W: fmt::Write + ?Sized>(bytes: &[u8], out: &mut W) -> fmt::Result {
-    for group in bytes.chunks(3) {
-        let byte = |at: usize| u32::from(group.get(at).copied().unwrap_or(0));
-        let bits = byte(0) << 16 | byte(1) << 8 | byte(2);
-        for at in 0..4 {
-            let digit = BASE64_DIGITS[(bits >> (18 - 6 * at)) as usize & 63];
-            out.write_char(if at <= group.len() { char::from(digit) } else { '=' })?;
-        }
-    }
-    Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn base64_matches_the_rfc_examples() {
-        let rows = [
-            ("", ""),
-            ("f", "Zg=="),
-            ("fo", "Zm8="),
-            ("foo", "Zm9v"),
-            ("foob", "Zm9vYg=="),
-            ("fooba", "Zm9vYmE="),
-            ("foobar", "Zm9vYmFy"),
-        ];
-        for (plain, encoded) in rows {
-            let mut out = String::new();
-            super::write_base64(plain.as_bytes(), &mut out)
-                .expect("writing to a string cannot fail");
-            assert_eq!(out, encoded);
-        }
-    }
 }

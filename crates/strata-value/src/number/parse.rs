@@ -51,7 +51,7 @@ impl<'a> Decimal<'a> {
                 let base =
                     if matches!(text.as_bytes()[at], b'e' | b'E') { Base::Ten } else { Base::Two };
                 let exponent = &text[at + 1..];
-                let unsigned = exponent.strip_prefix(['+', '-']).unwrap_or(exponent);
+                let unsigned = exponent.trim_prefix(['+', '-']);
                 if unsigned.is_empty() || !digits(unsigned) {
                     return None;
                 }

@@ -14,7 +14,7 @@ impl FromStr for WrittenPath {
     fn from_str(text: &str) -> Result<Self, PathError> {
         let mut path = Self { text: text.to_owned(), steps: Vec::new(), ends: Vec::new() };
         // People who know `jq` start with a dot.
-        let mut rest = text.strip_prefix('.').unwrap_or(text);
+        let mut rest = text.trim_prefix('.');
         loop {
             let (step, after) = step(rest)?;
             path.steps.push(step);
@@ -114,7 +114,7 @@ pub(super) fn is_bare_member(name: &str) -> bool {
 }
 
 pub(super) fn is_integer(text: &str) -> bool {
-    let digits = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let digits = text.trim_prefix(['+', '-']);
     !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 

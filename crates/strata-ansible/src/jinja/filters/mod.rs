@@ -37,7 +37,7 @@ const TESTS: &str = "!= < <= == > >= abs all any boolean callable change changed
     unreachable upper uri url urn vault_encrypted vaulted_file version version_compare";
 
 pub(super) fn short_name(name: &str) -> &str {
-    name.strip_prefix("ansible.builtin.").unwrap_or(name)
+    name.trim_prefix("ansible.builtin.")
 }
 
 fn is_known(callee: Callee, name: &str) -> bool {

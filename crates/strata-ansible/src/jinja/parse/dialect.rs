@@ -92,13 +92,8 @@ fn raw_length(data: &str) -> usize {
 /// Measures a tag at the start of a text that has only this name.
 fn tag_length(text: &str, name: &str) -> Option<usize> {
     let inside = text.strip_prefix("{%")?;
-    let after = inside
-        .strip_prefix(['-', '+'])
-        .unwrap_or(inside)
-        .trim_start()
-        .strip_prefix(name)?
-        .trim_start();
-    let rest = after.strip_prefix(['-', '+']).unwrap_or(after).strip_prefix("%}")?;
+    let after = inside.trim_prefix(['-', '+']).trim_start().strip_prefix(name)?.trim_start();
+    let rest = after.trim_prefix(['-', '+']).strip_prefix("%}")?;
     Some(text.len() - rest.len())
 }
 

@@ -186,11 +186,9 @@ fn as_shape(text: Option<&Value>) -> Value {
 impl Evaluator<'_> {
     /// Reads a value, and replaces each unknown part by the text of its shape.
     fn as_text(&self, value: &Value) -> Value {
-        let Ok(text) =
-            self.consume(value).replace_leaves::<std::convert::Infallible>(&mut |_, leaf| {
-                Ok(special::is_failure(leaf).then(|| Value::string(special::shape(leaf))))
-            });
-        text
+        self.consume(value).map_leaves(|leaf| {
+            special::is_failure(leaf).then(|| Value::string(special::shape(leaf)))
+        })
     }
 
     pub(super) fn read_arguments(&self, arguments: &Arguments<'_, '_>) -> Value {

@@ -197,7 +197,7 @@ impl<'c> Loader<'c> {
 
     /// Collects the resources in `subscribe`. Earlier releases stored them whole instead of as ids.
     fn find(&self, at: usize, value: &Value, found: &mut Vec<usize>) -> Option<()> {
-        let of_resource = || value.as_map()?.get(Key::new("id"))?.as_str();
+        let of_resource = || value.member("id")?.as_str();
         if let Some(id) = value.as_str().or_else(of_resource) {
             found.push(self.before(at, id)?);
         } else if !value.is_null() {

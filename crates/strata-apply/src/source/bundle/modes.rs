@@ -70,7 +70,7 @@ impl<'c> ModeCheck<'c> {
 
     /// A marked asset is declared, and does not count.
     fn is_likely_asset(&self, reference: &Value) -> bool {
-        let digest = reference.as_map().and_then(|map| map.get(Key::new("sha256"))?.as_str());
+        let digest = reference.member("sha256").and_then(Value::as_str);
         digest.and_then(|digest| self.catalog.asset(digest)).is_some_and(|asset| {
             self.configuration.has_credential(asset)
                 && !has_private_key(&searched_text(&asset.content))

@@ -11,9 +11,10 @@ use std::path::{Component, Path, PathBuf};
 use serde_json::{Value as Json, json};
 
 use super::stage::Owner;
+use crate::diff::sha256_of;
 use crate::host::Host;
 use crate::problem::Result;
-use crate::types::download::{Version, digest};
+use crate::types::download::Version;
 use crate::types::record;
 
 const FORMAT: &str = "strata-archive/1";
@@ -50,7 +51,7 @@ pub(super) enum Kind {
 impl Record {
     /// Returns the path of the current resource's record.
     pub(super) fn path(host: &Host) -> PathBuf {
-        host.state.join(format!("archive-{}.json", digest(&*host.pending.current)))
+        host.state.join(format!("archive-{}.json", sha256_of(&*host.pending.current)))
     }
 
     pub(super) fn load(host: &Host) -> Result<Option<Self>> {

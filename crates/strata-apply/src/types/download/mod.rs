@@ -21,7 +21,7 @@ use crate::secret::{KnownSecrets, Text};
 use crate::types::declared_edits::{self, Edit};
 
 pub(super) use receipt::Receipt;
-pub(super) use version::{Version, digest};
+pub(super) use version::Version;
 
 /// Hiding a shorter header value, such as `1`, would garble the output of every program.
 const MIN_SECRET_BYTES: usize = 3;

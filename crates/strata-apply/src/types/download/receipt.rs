@@ -10,8 +10,9 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value as Json, json};
 
-use super::version::{Version, digest};
+use super::version::Version;
 use crate::change::{Change, Step};
+use crate::diff::sha256_of;
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::types::record;
@@ -90,6 +91,6 @@ impl Step for Receipt {
 }
 
 fn location(host: &Host, subject: &Path) -> PathBuf {
-    let name = digest(subject.as_os_str().as_encoded_bytes());
+    let name = sha256_of(subject.as_os_str().as_encoded_bytes());
     host.state.join(format!("download-{name}.json"))
 }

@@ -1,8 +1,8 @@
 //! Tells whether the host has the download that a resource declares.
 
 use serde_json::{Value as Json, json};
-use sha2::{Digest as _, Sha256};
 
+use crate::diff::sha256_of;
 use crate::schema::download::Remote;
 use crate::secret::Text;
 
@@ -20,8 +20,8 @@ impl Version {
         let parts = remote.map(Remote::split_url);
         Self {
             content: checksum.map(|checksum| checksum.reveal().to_owned()),
-            url: parts.map(|(url, _)| digest(url)),
-            query: parts.map(|(_, query)| digest(query)),
+            url: parts.map(|(url, _)| sha256_of(url)),
+            query: parts.map(|(_, query)| sha256_of(query)),
         }
     }
 
@@ -57,8 +57,4 @@ impl Version {
         let text = |name: &str| members.get(name)?.as_str().map(str::to_owned);
         Some(Self { content: text("sha256"), url: text("url"), query: text("query") })
     }
-}
-
-pub(in crate::types) fn digest(bytes: impl AsRef<[u8]>) -> String {
-    hex::encode(Sha256::digest(bytes))
 }

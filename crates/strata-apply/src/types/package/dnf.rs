@@ -288,5 +288,5 @@ fn heading(line: &str) -> Option<Verb> {
 }
 
 fn without_zero_epoch(version: &str) -> String {
-    version.strip_prefix("0:").unwrap_or(version).to_owned()
+    version.trim_prefix("0:").to_owned()
 }

@@ -1,5 +1,6 @@
 //! Checks data against rules.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_expr::value::{string_of_bytes, write_text};
 use strata_value::{Kind, Marks, Value};
@@ -7,7 +8,6 @@ use strata_value::{Kind, Marks, Value};
 use super::validators::Checked;
 use super::{Rule, Rules, Validation};
 use crate::document::RULE;
-use crate::message::span;
 
 /// A rule that the data does not satisfy.
 #[derive(Clone, Debug)]

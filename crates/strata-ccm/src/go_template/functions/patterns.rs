@@ -82,7 +82,7 @@ impl Pattern {
                 template = after;
             } else {
                 out.push('$');
-                template = rest.strip_prefix('$').unwrap_or(rest);
+                template = rest.trim_prefix('$');
             }
             call.state.check_length(out.len())?;
             call.state.spend(1)?;

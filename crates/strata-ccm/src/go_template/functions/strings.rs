@@ -17,10 +17,10 @@ pub(super) static TABLE: &[Function] = &[
         with_two(call, |set, text| Value::text(text.trim_matches(|c| set.contains(c))))
     }),
     function("trimPrefix", 2..=2, |call| {
-        with_two(call, |prefix, text| Value::text(text.strip_prefix(prefix).unwrap_or(text)))
+        with_two(call, |prefix, text| Value::text(text.trim_prefix(prefix)))
     }),
     function("trimSuffix", 2..=2, |call| {
-        with_two(call, |suffix, text| Value::text(text.strip_suffix(suffix).unwrap_or(text)))
+        with_two(call, |suffix, text| Value::text(text.trim_suffix(suffix)))
     }),
     function("contains", 2..=2, |call| {
         with_two(call, |part, text| Value::bool(text.contains(part)))

@@ -55,7 +55,7 @@ impl Builder<'_> {
             let node =
                 if value.as_seq().is_some() { NodeKind::Sequence } else { NodeKind::Mapping };
             let Some(merged) = merged_entries(&value, node, self.flavor) else {
-                return Err(cannot_merge(key_origin.address().map_or(Span::NONE, Span::at)));
+                return Err(cannot_merge(crate::span(key_origin)));
             };
             all = merged;
         }

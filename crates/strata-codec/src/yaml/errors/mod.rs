@@ -42,10 +42,7 @@ pub(super) fn of(
     limits: &Limits,
 ) -> ReadError {
     let text = source.text();
-    let mut at = found.marker().byte_offset().unwrap_or(text.len()).min(text.len());
-    while !text.is_char_boundary(at) {
-        at -= 1;
-    }
+    let at = text.floor_char_boundary(found.marker().byte_offset().unwrap_or(text.len()));
     if *found.kind() == ErrorKind::RecursionLimitExceeded {
         return too_deep(limits.depth, at, source);
     }

@@ -22,7 +22,7 @@ impl Outline {
             Form::Scalar(value) => value.as_str().unwrap_or_default(),
             _ => "",
         };
-        let content = text.strip_suffix('\n').unwrap_or(text);
+        let content = text.trim_suffix('\n');
         let has_line_break = content != text || !text.is_empty() && old_text.ends_with('\n');
         // Spaces at either end would need further indicators.
         if content.is_empty() || content.contains(needs_escape) || content.trim() != content {

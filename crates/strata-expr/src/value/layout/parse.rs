@@ -56,7 +56,7 @@ impl Reader<'_> {
             Item::Month(width) => self.read.month = Some(self.number(width, 2)?),
             Item::Day(width, spaces) => {
                 if spaces {
-                    self.rest = self.rest.strip_prefix(' ').unwrap_or(self.rest);
+                    self.rest = self.rest.trim_prefix(' ');
                 }
                 self.read.day = Some(self.number(if spaces { 1 } else { width }, 2)?);
             }

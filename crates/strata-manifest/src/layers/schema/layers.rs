@@ -1,10 +1,11 @@
 //! Reads the manifest's `layers`.
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_value::{Key, Map, Value};
 
 use super::{CODE, Layer, Reader};
-use crate::layers::data::{span, text_span};
+use crate::layers::data::text_span;
 use crate::layers::template::Template;
 use crate::limits::MAX_LAYERS;
 

@@ -3,10 +3,10 @@
 mod layers;
 mod removals;
 
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, did_you_mean};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
-use super::data::span;
 use super::layer;
 use super::template::Template;
 use crate::Variables;

@@ -1,11 +1,11 @@
 //! Reads a layer's `remove`.
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_value::{Key, Value};
 
 use super::{REMOVE, Reader, Removal};
-use crate::layers::data::span;
 
 impl Reader<'_> {
     pub(super) fn removals(&mut self, remove: &Value, owner: &str, deep: &[bool]) -> Vec<Removal> {

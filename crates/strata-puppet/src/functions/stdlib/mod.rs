@@ -53,7 +53,7 @@ pub(super) fn entries() -> impl Iterator<Item = &'static Builtin> {
 }
 
 pub(super) fn unqualified(name: &str) -> &str {
-    name.strip_prefix("stdlib::").unwrap_or(name)
+    name.trim_prefix("stdlib::")
 }
 
 /// Whether a function that only computes has an opaque result for known arguments.
@@ -159,5 +159,5 @@ fn has_entries(files: &dyn Files, directory: &str) -> bool {
 
 fn major_version(metadata: &SourceFile) -> Option<u32> {
     let metadata = codec::read(metadata, codec::Mode::Strict, &Limits::default()).ok()?.value;
-    metadata.as_map()?.get(Key::new("version"))?.as_str()?.split('.').next()?.parse().ok()
+    metadata.member("version")?.as_str()?.split('.').next()?.parse().ok()
 }

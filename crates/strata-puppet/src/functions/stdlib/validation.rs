@@ -158,7 +158,7 @@ fn is_bool(value: &Value) -> bool {
 
 fn is_integer(value: &Value) -> bool {
     let text = ruby(value);
-    let digits = text.strip_prefix('-').unwrap_or(&text);
+    let digits = text.trim_prefix('-');
     !digits.is_empty()
         && digits.bytes().all(|it| it.is_ascii_digit())
         && (digits == "0" || !digits.starts_with('0'))
@@ -186,7 +186,7 @@ fn is_domain_name(value: &Value) -> bool {
     if name == "." {
         return true;
     }
-    let name = name.strip_suffix('.').unwrap_or(name);
+    let name = name.trim_suffix('.');
     let is_label = |label: &str| {
         (1..=63).contains(&label.len())
             && label.trim_matches('-') == label

@@ -34,7 +34,7 @@ fn quote(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 /// Reads only what `dump` writes.
 fn undump(text: &Text) -> Option<Text> {
-    let mut rest = text.valid()?.strip_prefix('"')?.strip_suffix('"')?;
+    let mut rest = text.valid()?.strip_circumfix('"', '"')?;
     if !text.is_ascii()
         || rest.contains(r"\u") && (rest.contains(r"\x") || text.encoding() == Encoding::Binary)
     {

@@ -84,7 +84,7 @@ impl Address {
 
     pub(super) fn parse(ruby: &Ruby, text: &str, mut family: Option<Family>) -> Result<Self> {
         let (mut text, mask) = text.split_once('/').map_or((text, None), |it| (it.0, Some(it.1)));
-        if let Some(inner) = text.strip_prefix('[').and_then(|it| it.strip_suffix(']')) {
+        if let Some(inner) = text.strip_circumfix('[', ']') {
             text = inner;
             family = Some(Family::V6);
         }

@@ -80,7 +80,7 @@ pub(super) fn is_userinfo(text: &str) -> bool {
 }
 
 pub(super) fn in_brackets(host: &str) -> Option<&str> {
-    host.strip_prefix('[')?.strip_suffix(']')
+    host.strip_circumfix('[', ']')
 }
 
 pub(super) fn is_host(text: &str) -> bool {

@@ -206,7 +206,7 @@ impl Writer<'_, '_> {
         let mut start = 0;
         for Piece { end, trace, opaque } in pieces {
             let part = &text[start..end];
-            let line = part.strip_suffix('\n').unwrap_or(part);
+            let line = part.trim_suffix('\n');
             match opaque {
                 Some(piece) => vm.append(out, piece)?,
                 None if line.is_empty() => {}

@@ -41,7 +41,7 @@ pub(super) enum Passing {
 
 /// Returns `a` for `a=`.
 fn reader_of(writer: &[u8]) -> Key {
-    key_of(writer.strip_suffix(b"=").unwrap_or(writer))
+    key_of(writer.trim_suffix(b"="))
 }
 
 impl Lowering<'_> {

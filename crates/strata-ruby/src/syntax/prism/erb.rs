@@ -74,7 +74,7 @@ pub(super) fn translate(
     // The content of an unclosed tag counts as text.
     translator.write_text();
     // An error at the end of the script belongs to the last line.
-    let end = template.strip_suffix('\n').unwrap_or(template).len();
+    let end = template.trim_suffix('\n').len();
     translator.start_statement("_erbout", end..template.len());
     (translator.script, translator.map)
 }

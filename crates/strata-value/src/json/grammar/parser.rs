@@ -220,7 +220,7 @@ impl<'t, B: Builder> Parser<'t, '_, B> {
         let (start, rest) = (self.at, &self.text[self.at..]);
         self.at += if rest.starts_with("//") {
             let line = rest.split_once('\n').map_or(rest, |(line, _)| line);
-            line.strip_suffix('\r').unwrap_or(line).len()
+            line.trim_suffix('\r').len()
         } else if let Some(body) = rest.strip_prefix("/*") {
             body.find("*/").ok_or_else(|| self.error(ErrorKind::UnclosedComment))? + "/**/".len()
         } else {

@@ -86,7 +86,7 @@ fn loaded_by(node: &Node) -> Option<&Node> {
 }
 
 fn file_name(library: &str) -> String {
-    format!("{}.rb", library.strip_suffix(".rb").unwrap_or(library))
+    format!("{}.rb", library.trim_suffix(".rb"))
 }
 
 /// Returns `modules/web/lib/` for a file below it.

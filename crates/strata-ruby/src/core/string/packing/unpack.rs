@@ -104,23 +104,10 @@ fn number(ruby: &Ruby, bytes: &[u8], kind: Number, is_big_endian: bool) -> Resul
     }
 }
 
-/// The lenient form skips whatever is not a digit, and ends at a `=` that can be padding.
 fn base64(ruby: &Ruby, text: &[u8], is_strict: bool) -> Result<Vec<u8>> {
-    let invalid = |_| ruby.error(&ARGUMENT_ERROR, "invalid base64");
-    if is_strict {
-        return Base64::decode_vec(&String::from_utf8_lossy(text)).map_err(invalid);
+    if !is_strict {
+        return Ok(strata_value::base64::decode_leniently(text));
     }
-    let mut digits = String::with_capacity(text.len());
-    for byte in text {
-        if byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'/') {
-            digits.push(char::from(*byte));
-        } else if *byte == b'=' && digits.len() % 4 >= 2 {
-            break;
-        }
-    }
-    let size = digits.len() * 3 / 4;
-    digits.push_str(&"AAAA"[digits.len() % 4..]);
-    let mut bytes = Base64::decode_vec(&digits).map_err(invalid)?;
-    bytes.truncate(size);
-    Ok(bytes)
+    let bytes = Base64::decode_vec(&String::from_utf8_lossy(text));
+    bytes.map_err(|_| ruby.error(&ARGUMENT_ERROR, "invalid base64"))
 }
