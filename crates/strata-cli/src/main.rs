@@ -148,7 +148,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Merge(args) => commands::merge::run(&args, report),
         Command::Fmt(args) => commands::fmt::run(&args, report),
         Command::Convert(args) => commands::convert::run(&args, report),
-        Command::Edit(args) => commands::edit::run(&args, global, report),
+        Command::Edit(args) => commands::edit::run(&args, report),
         Command::Query(args) => commands::query::run(&args, report),
         Command::Eval(args) => commands::eval::run(&args, report),
         Command::Console(args) => commands::console::run(&args, report),

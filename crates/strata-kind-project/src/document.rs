@@ -6,6 +6,7 @@ use std::sync::Arc;
 use hashbrown::HashMap;
 use strata_ccm::document::{Document, FactNames, LevelReport, Outcome, plain_data, whole_numbers};
 use strata_ccm::environment::Environment;
+use strata_codec::span;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostics, Severity, SourceFile};
 use strata_files::path::{join, parent};
@@ -15,7 +16,6 @@ use strata_site::layers::{
     Choice, Form, Keys, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Rules, Table,
     name_of,
 };
-use strata_site::model::source::span;
 use strata_site::model::{About, parallel};
 use strata_site::test::catalog::{BlankCatalog, TestedCatalog};
 use strata_site::{Doubt, HostId};

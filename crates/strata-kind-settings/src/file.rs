@@ -9,7 +9,6 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, Span, co
 use strata_files::{DecryptSops, Files};
 use strata_settings::shared::{self, Format};
 use strata_site::layers::of_hcl;
-use strata_site::model::marks::replace_leaves;
 use strata_value::{Entry, Key, Kind, Map, Marks, Value};
 
 use crate::Convention;
@@ -212,7 +211,7 @@ fn secrets(
     let encrypted = Value::map(strata_manifest::layers::read_without_key(map).unwrap_or_default());
     let marked = match sops {
         Some(sops) => in_places_of(&encrypted, &decrypted(file, sops)?),
-        None => replace_leaves(&encrypted, |leaf| {
+        None => encrypted.map_leaves(|leaf| {
             matches!(leaf.kind(), Kind::Capsule(_)).then(|| of_hcl(leaf).marked(Marks::SENSITIVE))
         }),
     };
@@ -221,7 +220,7 @@ fn secrets(
     let hide = |leaf: &Value| {
         exposed.contains(&leaf.origin()).then(|| leaf.clone().marked(Marks::SENSITIVE))
     };
-    Ok(replace_leaves(&marked, hide).as_map().cloned().unwrap_or_default())
+    Ok(marked.map_leaves(hide).as_map().cloned().unwrap_or_default())
 }
 
 fn decrypted(file: &SourceFile, sops: &dyn DecryptSops) -> Result<Value, Diagnostics> {
@@ -273,7 +272,7 @@ fn in_places_of(encrypted: &Value, plain: &Value) -> Value {
     // If the shapes differ, all of the value is secret. Its maps must still merge.
     let hidden = || {
         let hide = |leaf: &Value| leaf.clone().at(encrypted.origin()).marked(Marks::SENSITIVE);
-        replace_leaves(plain, |leaf| Some(hide(leaf)))
+        plain.map_leaves(|leaf| Some(hide(leaf)))
     };
     placed.unwrap_or_else(hidden).at(encrypted.origin())
 }

@@ -9,7 +9,7 @@ use strata_diagnostics::Diagnostics;
 use strata_lookup::Facts;
 use strata_settings::shared::overlay;
 use strata_site::layers::{Alternative, Layer, LayerId, Reading};
-use strata_site::model::marks::{hidden_if, replace_leaves};
+use strata_site::model::marks::hidden_if;
 use strata_site::model::parallel;
 use strata_value::{Entry, Key, Map, Value};
 
@@ -166,7 +166,7 @@ impl<'h> FileLayers<'h> {
         let file = (path, Some(Convention::Helm));
         let marked = |layer: &Layer| {
             let hide = |leaf: &Value| layer.is_secret.then(|| hidden_if(true, leaf));
-            let values = layer.values.map_values(|_, entry| replace_leaves(&entry.value, hide));
+            let values = layer.values.map_values(|_, entry| entry.value.map_leaves(hide));
             layer.errors.is_empty().then_some(values)
         };
         let ids: &BTreeMap<FileToRead<'_>, _> = &self.ids;

@@ -5,10 +5,11 @@
 //!
 //! Lint warns of such scalars, a diff notices when their spelling changes, and Spring's files are read with these rules.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_files::OldAndNew;
 use strata_site::layers::Layer;
-use strata_site::model::source::{offset, span};
+use strata_site::model::source::offset;
 use strata_value::{Path, Step, Value};
 
 use crate::file::is_yaml;

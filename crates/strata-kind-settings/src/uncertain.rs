@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, first_of, one_line};
 use strata_lookup::{LookupKey, Reference};
 use strata_site::layers::LayeredFleet;
-use strata_site::model::source::span;
 use strata_site::{Doubt, HostId};
 use strata_value::{Map, Origin, Path, Step, Value};
 

@@ -6,12 +6,12 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_site::AnyFleet as _;
 use strata_site::layers::lint::LayerLint;
 use strata_site::layers::{LayeredFleet, name_of};
 use strata_site::lint::{Report, Rule, Settings, did_you_mean_or};
-use strata_site::model::source::span;
 use strata_site::model::{HostId, Location};
 use strata_terraform::stacks::{Checkout, Listing, Survey};
 use strata_terraform::{DroppedMember, repeated_keys};

@@ -105,11 +105,8 @@ pub enum Language {
 /// Fails with its syntax errors (`puppet-syntax`), or at an exceeded limit (`puppet-limit`). Ruby and
 /// ERB are parsed only if their words show that they may look up a key or a variable.
 pub fn read(file: &SourceFile, language: Language) -> Result<Signatures, Diagnostics> {
-    let root = parse(file.text(), language).map_err(|all| {
-        let mut errors = Diagnostics::new();
-        errors.extend(all.into_iter().map(|error| error.locate(file)));
-        errors
-    })?;
+    let root = parse(file.text(), language)
+        .map_err(|all| all.into_iter().map(|error| error.locate(file)).collect::<Diagnostics>())?;
     let mut found = collect::signatures(file, &root, language);
     if !matches!(language, Language::Erb | Language::Ruby) {
         found.refusals = validate::refusals(file, &root, language);

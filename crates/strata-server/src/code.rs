@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use strata_codec::yaml;
-use strata_diagnostics::{SourceFile, without_bom};
+use strata_diagnostics::SourceFile;
 use strata_repository::real;
 use strata_site::Line;
 use strata_site::secrets::{CodeSecrets, is_suspect_path};
@@ -104,7 +104,7 @@ impl Snapshot {
 
     fn text_of(&self, path: &str) -> Option<String> {
         let bytes = self.checkout.site.files().read(path, MAX_BYTES).ok()??.into_vec();
-        Some(without_bom(&String::from_utf8_lossy(&bytes)).to_owned())
+        Some(strata_codec::decode_lossy(&bytes).into_owned())
     }
 }
 

@@ -266,7 +266,5 @@ fn step(kind: &StepKind) -> Option<Step> {
 }
 
 pub(crate) fn all(errors: Vec<strata_diagnostics::Diagnostic>) -> Diagnostics {
-    let mut all = Diagnostics::new();
-    all.extend(errors);
-    all
+    errors.into_iter().collect()
 }

@@ -60,7 +60,5 @@ pub(crate) fn input_files(unit: &Handover, sources: &SourceMap) -> Vec<VariableF
 }
 
 fn at(errors: Diagnostics, span: Span) -> Diagnostics {
-    let mut all = Diagnostics::new();
-    all.extend(errors.into_iter().map(|it| it.at(span, "Terragrunt passes this string as code")));
-    all
+    errors.into_iter().map(|it| it.at(span, "Terragrunt passes this string as code")).collect()
 }

@@ -34,7 +34,7 @@ impl ReadData {
             keys.extend(fleet.keys());
         }
         self.words.extend(keys.into_iter().filter_map(first_word));
-        self.strays.extend(result.diff.strays.iter().cloned());
+        self.strays.extend(result.diff.unread.strays.keys().cloned());
     }
 
     pub(crate) fn add_unopened(&mut self, site: &OpenSite) {

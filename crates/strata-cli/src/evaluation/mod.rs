@@ -60,9 +60,5 @@ pub(crate) fn render(file: &Arc<SourceFile>, scope: &Scope<'_>) -> Result<Value,
 }
 
 fn run(program: &Program, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
-    program.evaluate(scope).map_err(|errors| {
-        let mut all = Diagnostics::new();
-        all.extend(errors);
-        all
-    })
+    program.evaluate(scope).map_err(|errors| errors.into_iter().collect())
 }

@@ -73,9 +73,10 @@ impl Condition {
         let result = self.expression.evaluate(&scope(names.collect::<Map>()));
         // The notes of an error show values, and the files may hold secrets.
         let result = result.map_err(|errors| {
-            let mut bare = Diagnostics::new();
-            bare.extend(errors.into_iter().map(|it| Diagnostic { notes: Vec::new(), ..it }));
-            bare
+            errors
+                .into_iter()
+                .map(|it| Diagnostic { notes: Vec::new(), ..it })
+                .collect::<Diagnostics>()
         })?;
         result.as_bool().ok_or_else(|| {
             Diagnostic::error(

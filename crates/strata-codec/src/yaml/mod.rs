@@ -106,11 +106,8 @@ fn general(source: Source<'_>, flavor: Flavor, limits: &Limits) -> Result<Docume
 }
 
 fn without_locations(errors: Diagnostics) -> Diagnostics {
-    let mut all = Diagnostics::new();
-    all.extend(errors.into_iter().map(|error| Diagnostic {
-        primary: None,
-        labels: Vec::new(),
-        ..error
-    }));
-    all
+    errors
+        .into_iter()
+        .map(|error| Diagnostic { primary: None, labels: Vec::new(), ..error })
+        .collect()
 }

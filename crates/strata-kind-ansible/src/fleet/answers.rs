@@ -7,10 +7,10 @@
 //! names to their values. Both come with a [`Doubt`], so that no command takes them for the real value.
 
 use strata_ansible::{Answer, Flaw, ScopeId, Values};
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, shell};
 use strata_lookup::{Dialect, LookupKey};
 use strata_site::layers::Found;
-use strata_site::model::source::span;
 use strata_site::model::{Cause, Doubt, State, Variant};
 use strata_value::{Key, Map, Value};
 

@@ -5,7 +5,7 @@
 
 use strata_manifest::Step;
 use strata_site::model::SecretInputs;
-use strata_site::model::marks::{has_leaf, hidden_if, replace_leaves};
+use strata_site::model::marks::{has_leaf, hidden_if};
 use strata_site::secrets::{Concealed, content};
 use strata_value::Value;
 
@@ -30,7 +30,7 @@ impl Compiled<'_> {
             !sources.iter().any(|source| has_leaf(source, &|leaf| leaf.as_str() == Some(text)))
                 && !code.any(|written| written.contains(&format!("\"{text}\"")))
         };
-        replace_leaves(value, |leaf| {
+        value.map_leaves(|leaf| {
             let is_secret = sources.iter().any(|source| inputs.is_passed_on(source, leaf))
                 || reads_secret && leaf.as_str().is_some_and(is_computed);
             is_secret.then(|| hidden_if(true, leaf))

@@ -9,6 +9,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::Span;
 use strata_files::{DiffSide, OldAndNew};
 use strata_manifest::Step;
@@ -16,7 +17,6 @@ use strata_site::diff::attributes::{self, Forms};
 use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::{Change, Edit, Effect, Kind, ResourceFate};
 use strata_site::layers::diff::LayerComparison;
-use strata_site::model::source::span;
 use strata_site::model::{Location, State};
 use strata_value::{Key, Value};
 

@@ -10,7 +10,6 @@ use strata_hiera::index::{LOOKUP_OPTIONS, Level, Unknown};
 use strata_hiera::{DECRYPTED, Facts, Interpreter, LookupKey, Reply, Request, Tree};
 use strata_puppet::catalog::forms;
 use strata_puppet::{BackendCall, BackendReply, Found, Question, SECRET, Variables, opaque};
-use strata_site::model::marks::replace_leaves;
 use strata_site::secrets::{content, suggests_secret};
 use strata_value::{Key, Marks, Value};
 
@@ -88,7 +87,7 @@ fn call_of(request: &Request<'_, '_>, is_secret: bool) -> Option<BackendCall> {
 
 /// Replaces Hiera's `marks` on each leaf with the evaluator's mark, [`SECRET`].
 fn as_secrets(value: &Value, marks: Marks) -> Value {
-    replace_leaves(value, |leaf| {
+    value.map_leaves(|leaf| {
         let (plain, own) = leaf.unmark();
         (own.without(marks) != own).then(|| plain.marked(own.without(marks) | SECRET))
     })
@@ -109,7 +108,7 @@ impl Interpreter for LookupInterpreter {
                 Reply::Unknown(opaque::reason(&value))
             }
             // As with eyaml, a lookup prints such a secret, and an explanation does not.
-            BackendReply::Found(value) => Reply::Found(replace_leaves(&value, |leaf| {
+            BackendReply::Found(value) => Reply::Found(value.map_leaves(|leaf| {
                 leaf.marks().contains(SECRET).then(|| leaf.reveal(SECRET).marked(DECRYPTED))
             })),
             BackendReply::Missing => Reply::Missing,
@@ -121,7 +120,7 @@ impl Interpreter for LookupInterpreter {
     fn conceal(&self, key: Key, value: Value) -> Value {
         let Some(judge) = &self.judge else { return value };
         let key = LookupKey::root_only(&key.to_string());
-        replace_leaves(&value, |leaf| {
+        value.map_leaves(|leaf| {
             let is_secret = judge.with_secrets_marked(&key, leaf).contains_marks();
             is_secret.then(|| leaf.clone().marked(DECRYPTED))
         })
@@ -226,7 +225,7 @@ impl Interpreter for CatalogInterpreter<'_> {
     fn conceal(&self, key: Key, value: Value) -> Value {
         let Some(secrets) = self.site.map(Site::secrets) else { return value };
         let is_whole = secrets.of_key_or_member(key);
-        replace_leaves(&value, |leaf| {
+        value.map_leaves(|leaf| {
             (is_whole || secrets.is_secret_leaf(leaf)).then(|| leaf.clone().marked(SECRET))
         })
     }

@@ -26,7 +26,7 @@ use strata_hiera::{
     Session, Tree,
 };
 use strata_puppet::{Found, Question, SECRET, Variables, opaque};
-use strata_site::model::marks::{has_leaf, replace_leaves, shares_memory};
+use strata_site::model::marks::{has_leaf, shares_memory};
 use strata_site::model::{Ciphertext, SecretInputs};
 use strata_site::secrets::content;
 use strata_value::{Key, Map, Value};
@@ -284,7 +284,7 @@ impl<'d> HostData<'d> {
 
     /// Gives each alias of [absent data](CallerScope::unseen_value) an unknown type. Hiera has taken it for a string.
     fn with_absent_untyped(&self, asked: Question<'_>, scope: &dyn Scope, value: &Value) -> Value {
-        replace_leaves(value, |leaf| {
+        value.map_leaves(|leaf| {
             if opaque::sole_reason(leaf) != Some(ABSENT_DATA) {
                 return None;
             }
@@ -424,7 +424,7 @@ impl<'d> HostData<'d> {
         if !has_leaf(&value, &is_secret) {
             return value;
         }
-        replace_leaves(&value, |leaf| is_secret(leaf).then(|| leaf.clone().marked(SECRET)))
+        value.map_leaves(|leaf| is_secret(leaf).then(|| leaf.clone().marked(SECRET)))
     }
 
     /// Returns an opaque value if files that the search has not read may have one of the keys.
@@ -521,7 +521,7 @@ fn with_encrypted_opaque(value: &Value) -> Value {
     let inner = if marks.contains(DECRYPTED) {
         opaque::string("it is encrypted", &[&plain]).marked(SECRET).at(value.origin())
     } else {
-        replace_leaves(&plain, |leaf| leaf.contains_marks().then(|| with_encrypted_opaque(leaf)))
+        plain.map_leaves(|leaf| leaf.contains_marks().then(|| with_encrypted_opaque(leaf)))
     };
     inner.marked(marks.without(DECRYPTED))
 }

@@ -12,7 +12,7 @@ use strata_puppet::opaque;
 use strata_value::{Key, Map, Value};
 
 use super::preview::Preview;
-use strata_site::model::marks::{has_leaf, replace_leaves};
+use strata_site::model::marks::has_leaf;
 
 /// The variables that describe the server, besides its environment.
 const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
@@ -121,7 +121,7 @@ impl HostFacts {
             }
             (_, Some(given)) if has_leaf(&given, &Value::is_null) && self.is_fact(name, &given) => {
                 // The server turns each null in the facts into an empty string.
-                Some(replace_leaves(&given, |leaf| leaf.is_null().then(|| Value::string(""))))
+                Some(given.map_leaves(|leaf| leaf.is_null().then(|| Value::string(""))))
             }
             (_, given) => given.or_else(|| self.of_agent(name)),
         }

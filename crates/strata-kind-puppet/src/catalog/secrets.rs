@@ -14,7 +14,7 @@ use strata_value::{Key, Kind, Marks, Origin, Value};
 use super::unlogged::Unlogged;
 use super::{Catalog, forms, has_lines};
 use strata_site::model::SecretInputs;
-use strata_site::model::marks::{has_leaf, replace_leaves};
+use strata_site::model::marks::has_leaf;
 use strata_site::secrets::{Concealed, content, is_distinctive};
 
 /// Marks the secrets by content, the values that code makes `Sensitive` or keeps out of logs, and their inputs.
@@ -193,7 +193,7 @@ fn mark(catalog: &mut Catalog, is_secret: impl Fn(&Value) -> bool) {
             return Some(value.clone().marked(SECRET));
         }
         let mark = |leaf: &Value| is_secret(leaf).then(|| leaf.clone().marked(SECRET));
-        has_leaf(value, &is_secret).then(|| replace_leaves(value, mark))
+        has_leaf(value, &is_secret).then(|| value.map_leaves(mark))
     });
 }
 

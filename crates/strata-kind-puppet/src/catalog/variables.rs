@@ -12,7 +12,6 @@ use strata_hiera::{Assignment, DECRYPTED, MainManifest, MapScope, Scope as _, Tr
 use strata_puppet::{GlobalVariable, opaque};
 use strata_site::fleet::variable::{Source, Variable};
 use strata_site::model::HostId;
-use strata_site::model::marks::replace_leaves;
 use strata_site::secrets::suggests_secret;
 use strata_value::{Key, Origin};
 
@@ -71,9 +70,7 @@ fn assignment(variable: GlobalVariable, keys: &[Key]) -> Assignment {
         Some(reason) => Err(reason),
         // The paths of levels are shown.
         None if value.contains_marks() => Err("it is a secret".to_owned()),
-        None if is_secret => {
-            Ok(replace_leaves(&value, |leaf| Some(leaf.clone().marked(DECRYPTED))))
-        }
+        None if is_secret => Ok(value.map_leaves(|leaf| Some(leaf.clone().marked(DECRYPTED)))),
         None => Ok(value),
     };
     let mut assignment = Assignment::new(value, Origin::at(span.start));

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{SourceMap, Span};
 use strata_files::Files;
 use strata_puppet::symbols::Name;
 use strata_puppet::{Environment, Language, ParsedFile};
 use strata_site::model::records::SENSITIVE;
-use strata_site::model::source::span;
 use strata_site::secrets::content;
 use strata_value::Key;
 

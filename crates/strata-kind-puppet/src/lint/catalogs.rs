@@ -7,12 +7,12 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashSet;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Severity, Span, count};
 use strata_hiera::Dialect;
 use strata_site::diff::listed;
 use strata_site::lint::{Report, Rule, Settings, has_rule, location};
 use strata_site::model::hosts::affected;
-use strata_site::model::source::span;
 use strata_site::model::state::is_among;
 use strata_site::model::{Assumption, HostId, parallel};
 

@@ -1,8 +1,8 @@
 //! `unknown-class`: the data names a class for `include`, and no module has it.
 
+use strata_codec::span;
 use strata_diagnostics::did_you_mean;
 use strata_site::lint::{Report, Rule, did_you_mean_or};
-use strata_site::model::source::span;
 
 use super::Focus;
 use crate::Site;

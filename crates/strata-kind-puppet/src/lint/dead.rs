@@ -4,6 +4,7 @@
 //! same values of the key) and each merge strategy that the options or the code give the key.
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::{Outcome, merge_strategy};
 use strata_hiera::types::UNKNOWN;
@@ -12,7 +13,6 @@ use strata_puppet::Merge;
 use strata_site::lint::dead::{self, Effect, Verdict, is_replaced};
 use strata_site::lint::{Report, Rule};
 use strata_site::model::HostId;
-use strata_site::model::source::span;
 use strata_value::{Key, Value};
 
 use super::{Focus, fix};

@@ -5,11 +5,12 @@
 use std::sync::Arc;
 
 use hashbrown::HashSet;
+use strata_codec::span;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_hiera::index::{LOOKUP_OPTIONS, Reader};
 use strata_site::lint::{Report, Rule, location, withhold};
-use strata_site::model::source::{offset, span};
+use strata_site::model::source::offset;
 use strata_value::secret_content::ENCRYPTED;
 use strata_value::{Key, Value};
 

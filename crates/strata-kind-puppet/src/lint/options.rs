@@ -4,10 +4,10 @@
 use std::cell::LazyCell;
 
 use hashbrown::HashSet;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Severity};
 use strata_hiera::index::{LOOKUP_OPTIONS, OptionsEntry};
 use strata_site::lint::{Report, Rule, did_you_mean_or};
-use strata_site::model::source::span;
 use strata_value::Key;
 
 use super::Focus;

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use base64ct::{Base64, Encoding as _};
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::Reader;
 use strata_site::lint::{Report, Rule};
-use strata_site::model::source::span;
 use strata_value::Value;
 use strata_value::secret_content::ENCRYPTED;
 

@@ -1,11 +1,11 @@
 //! Checks the `%{…}` tokens in paths and values: `undefined-fact` if no host has the variable, `syntax` if malformed.
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_hiera::Scope as _;
 use strata_hiera::index::{MAX_TOKENS, Section, Tokens};
 use strata_site::lint::{Report, Rule};
-use strata_site::model::source::span;
 use strata_site::secrets::suggests_secret;
 use strata_value::Key;
 

@@ -28,6 +28,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_files::OldAndNew;
 use strata_hiera::index::{Index, MAX_TOKENS, OptionsEntry, Outcome, Resolution, merge_strategy};
@@ -35,7 +36,6 @@ use strata_hiera::{Host, Kind, LookupKey, Query, Scope as _, UnknownLevel, code}
 use strata_merge::Strategy;
 use strata_puppet::Merge as MergeInCode;
 use strata_site::model::marks::hidden_if;
-use strata_site::model::source::span;
 use strata_site::model::{HostId, State};
 use strata_value::{Key, Value};
 

@@ -18,7 +18,6 @@ use strata_hiera::index::{OptionsEntry, Outcome, Resolution};
 use strata_hiera::types::UNKNOWN;
 use strata_merge::Strategy;
 use strata_site::model::HostId;
-use strata_site::model::marks::replace_leaves;
 use strata_value::Value;
 
 use super::Question;
@@ -158,6 +157,7 @@ pub(super) fn with_tokens_as_text(value: &Value) -> Value {
         return value.clone();
     }
     let (plain, marks) = value.unmark();
-    replace_leaves(&plain, |leaf| leaf.contains_marks().then(|| with_tokens_as_text(leaf)))
+    plain
+        .map_leaves(|leaf| leaf.contains_marks().then(|| with_tokens_as_text(leaf)))
         .marked(marks.without(UNKNOWN))
 }

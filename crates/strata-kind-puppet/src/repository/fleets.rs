@@ -116,9 +116,7 @@ impl<'s> PuppetSite<'s> {
         layout::check_environment(self.setup, name).map_err(|errors| {
             let note = format!("the name comes from the facts of `{}`", host_name(host));
             let hint = "choose another environment with `--environment`";
-            let mut explained = Diagnostics::new();
-            explained.extend(errors.into_iter().map(|error| error.note(&note).hint(hint)));
-            explained
+            errors.into_iter().map(|error| error.note(&note).hint(hint)).collect()
         })
     }
 

@@ -30,7 +30,7 @@ use super::data_file::DataFile;
 use super::hierarchy::is_searched_for;
 use super::keys::{IndexedKey, Keys, Link};
 use copies::Copies;
-use strata_site::model::marks::{hidden_if, replace_leaves};
+use strata_site::model::marks::hidden_if;
 use strata_site::secrets::{content, is_suspect_path};
 
 /// Knows the declared secrets of one site.
@@ -102,7 +102,7 @@ impl<'s> DeclaredSecrets<'s> {
         if self.copies().leaves.is_empty() {
             return value;
         }
-        replace_leaves(&value, |leaf| self.is_copy(leaf).then(|| hidden_if(true, leaf)))
+        value.map_leaves(|leaf| self.is_copy(leaf).then(|| hidden_if(true, leaf)))
     }
 
     /// Whether a leaf of a data file is a secret under any key.

@@ -3,10 +3,10 @@
 use hashbrown::HashMap;
 use jsonc_parser::common::Ranged as _;
 use jsonc_parser::{CollectOptions, ParseOptions, ast, parse_to_ast};
+use strata_codec::span;
 use strata_codec::{Comments, Document, Limits, json};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_settings::shared::yaml_value;
-use strata_site::model::source::span;
 use strata_value::{Entry, Key, Origin, Value};
 
 use super::Convention;

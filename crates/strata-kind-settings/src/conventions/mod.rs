@@ -19,11 +19,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_codec::Limits;
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, one_line};
 use strata_files::{DecryptSops, Files};
 use strata_lookup::Facts;
 use strata_site::layers::{Layer, LayerId, Reading};
-use strata_site::model::source::span;
 use strata_value::{Key, Map, Value};
 
 use crate::parsed::ParsedFiles;

@@ -7,12 +7,12 @@ use std::sync::LazyLock;
 
 use regex::{Captures, Regex};
 use strata_codec::Document;
+use strata_codec::span;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_settings::shared;
 use strata_site::lint::location;
-use strata_site::model::marks::replace_leaves;
-use strata_site::model::source::{offset, span};
+use strata_site::model::source::offset;
 use strata_value::{CapsuleData, Kind, Map, Origin, Path, Value};
 
 /// A tag of ERB. `<%%` only stands for `<%`.
@@ -48,7 +48,7 @@ pub(crate) fn parse(file: &SourceFile) -> Result<Document, Diagnostics> {
     let warnings = std::mem::take(&mut document.warnings);
     document.warnings.extend(warnings.into_iter().filter(|it| !is_in_block(it)));
     let as_written = |leaf: &Value| symbol_as_string(leaf).or_else(|| with_code(leaf, file));
-    Ok(Document { value: replace_leaves(&document.value, as_written), ..document })
+    Ok(Document { value: document.value.map_leaves(as_written), ..document })
 }
 
 /// Lists the leaves of merged values that have ERB or a tag such as `!ruby/range`, or that are in a block of ERB.

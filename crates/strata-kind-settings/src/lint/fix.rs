@@ -4,10 +4,11 @@
 
 use std::collections::BTreeSet;
 
+use strata_codec::span;
 use strata_site::layers::lint::fix::LayerEntry;
 use strata_site::layers::lint::fix::doubt::{Doubts, value_at};
 use strata_site::layers::{Choice, LayerId, LayeredFleet};
-use strata_site::model::source::{offset, span};
+use strata_site::model::source::offset;
 use strata_value::Value;
 
 use crate::Convention;

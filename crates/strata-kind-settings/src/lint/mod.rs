@@ -7,6 +7,7 @@ mod scalars;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_codec::span;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
 use strata_settings::shared::overlay;
@@ -14,7 +15,7 @@ use strata_site::layers::lint::LayerLint;
 use strata_site::layers::{Choice, Layer, LayerId, LayeredFleet};
 use strata_site::lint::{Report, Rule, Settings, location};
 use strata_site::model::parallel;
-use strata_site::model::source::{offset, span};
+use strata_site::model::source::offset;
 use strata_value::{Entry, Key, Map, Step, Value};
 
 use crate::conventions::convention_of_layer;

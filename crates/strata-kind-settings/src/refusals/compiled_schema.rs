@@ -8,10 +8,10 @@ use std::fmt::Display;
 
 use jsonschema::{Draft, ValidationError, Validator};
 use serde_json::Value as Json;
+use strata_codec::span;
 use strata_codec::{Limits, json};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, first_of, one_line};
 use strata_go::regexp::translate;
-use strata_site::model::source::span;
 use strata_value::{Key, Kind, Path, Step, Value};
 
 /// The values of these keywords are data, in which `pattern` means nothing.

@@ -12,6 +12,7 @@ pub(crate) mod sops;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean, one_line};
 use strata_files::OldAndNew;
 use strata_site::diff::tally::Tally;
@@ -20,7 +21,6 @@ use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::LayerComparison;
 use strata_site::lint::{Report, Rule, location};
 use strata_site::model::hosts::affected;
-use strata_site::model::source::span;
 use strata_site::model::state::is_among;
 use strata_site::model::{HostId, State};
 

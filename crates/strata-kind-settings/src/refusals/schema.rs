@@ -7,12 +7,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use jsonschema::error::ValidationErrorKind as Violation;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, one_line};
 use strata_files::{Files, path};
 use strata_lookup::Facts;
 use strata_site::layers::LayeredFleet;
 use strata_site::model::HostId;
-use strata_site::model::source::span;
 use strata_site::model::state::is_among;
 use strata_value::{Key, Map, Path, Value};
 

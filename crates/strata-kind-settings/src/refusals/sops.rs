@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use hashbrown::HashMap;
 use regex::Regex;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
 use strata_files::Files;
 use strata_settings::shared::{self, sops};
-use strata_site::model::source::span;
 use strata_site::model::state::is_among;
 use strata_value::{Key, Map, Origin, Step, Value};
 

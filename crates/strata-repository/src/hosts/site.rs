@@ -87,11 +87,8 @@ impl OpenSite {
     /// Returns the selected hosts among those of some samples.
     pub fn selected_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
         let hosts = self.kind.hosts_of_samples(self, samples)?;
-        self.selected(&hosts.all).map_err(|errors| {
-            let mut explained = Diagnostics::new();
-            explained.extend(errors.into_iter().map(|error| error.note(&hosts.note)));
-            explained
-        })
+        self.selected(&hosts.all)
+            .map_err(|errors| errors.into_iter().map(|error| error.note(&hosts.note)).collect())
     }
 
     /// Lists all hosts whatever the options select, so that a key which `sops` encrypts for any of them is a secret.

@@ -122,7 +122,5 @@ impl Base {
 }
 
 fn with_hint(errors: Diagnostics, hint: &str) -> Diagnostics {
-    let mut all = Diagnostics::new();
-    all.extend(errors.into_iter().map(|error| error.hint(hint)));
-    all
+    errors.into_iter().map(|error| error.hint(hint)).collect()
 }

@@ -91,10 +91,6 @@ pub struct Diff {
     /// The other things that may change hosts, but were not compared.
     pub gaps: Gaps,
     pub unread: UnreadFiles,
-    /// The changed data files whose names fit no level of the hierarchy. They may belong to another site.
-    ///
-    /// Such a file may be in both [`UnreadFiles::by_hosts`] and [`UnreadFiles::by_strata`].
-    pub strays: BTreeSet<String>,
     /// The parts of the change that no host shows.
     pub remainders: Vec<Remainder>,
     /// The kind of site.
@@ -142,6 +138,8 @@ pub struct UnreadFiles {
     ///
     /// It leaves out the [incidental](FileClass::Incidental) ones.
     pub by_strata: BTreeSet<String>,
+    /// The files in both sets whose names fit no level, and which may so belong to another site. It maps paths to names.
+    pub strays: BTreeMap<String, String>,
     /// The files in `by_strata` that look like data of a host. With any of them, the verdict is not [`Verdict::Clear`].
     pub likely_data: BTreeSet<String>,
 }

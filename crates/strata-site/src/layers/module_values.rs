@@ -7,7 +7,7 @@ use strata_value::{Marks, SecretTrail, Value};
 
 use super::LayeredFleet;
 use crate::model::hosts::by_columns;
-use crate::model::marks::{hidden_if, replace_leaves};
+use crate::model::marks::hidden_if;
 use crate::model::{HostId, Row, State, parallel};
 use crate::secrets::{content, trail_of};
 
@@ -83,6 +83,6 @@ impl NamedValue<'_> {
             let is_secret = leaf.contains_marks() || trail.has(leaf);
             is_secret.then(|| Value::NULL.marked(Marks::SENSITIVE))
         };
-        State::Value(replace_leaves(&content::mark(&super::of_hcl(value)), placeholder))
+        State::Value(content::mark(&super::of_hcl(value)).map_leaves(placeholder))
     }
 }

@@ -12,7 +12,7 @@ use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, V
 
 use super::{LayerId, LayeredFleet, RootKey};
 use crate::model::hosts::{by_columns, gather, numbered};
-use crate::model::marks::{hidden_if, map_members, replace_leaves};
+use crate::model::marks::{hidden_if, map_members};
 use crate::model::{HostId, State};
 use crate::secrets::{PublishingFilter, content};
 
@@ -268,7 +268,7 @@ fn mark_at(value: &Value, path: &[Key]) -> Value {
         ([name, rest @ ..], Some(map)) => Value::map(map.map_values(|_, entry| {
             if entry.key == *name { mark_at(&entry.value, rest) } else { entry.value.clone() }
         })),
-        _ => replace_leaves(value, |leaf| leaf.as_bool().is_none().then(|| hidden_if(true, leaf))),
+        _ => value.map_leaves(|leaf| leaf.as_bool().is_none().then(|| hidden_if(true, leaf))),
     };
     marked.at(value.origin())
 }

@@ -15,11 +15,11 @@
 //! A kind judges values from the top down, each as if the redundant ones above it were already gone. That makes it
 //! safe to remove them all at once.
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_value::{Entry, Origin, Value};
 
 use super::Rule;
-use crate::model::source::span;
 
 /// The number of other values that a finding points to.
 const MAX_LABELS: usize = 3;

@@ -2,8 +2,6 @@
 //!
 //! A *leaf* is a part of a value that has no parts itself, such as a string or an empty list.
 
-use std::convert::Infallible;
-
 use strata_files::{Decrypt, DecryptError};
 use strata_value::{Kind, Map, Marks, Value};
 
@@ -33,15 +31,9 @@ pub(crate) fn redacted(value: &Value) -> Value {
     if !value.contains_marks() {
         return value.clone();
     }
-    replace_leaves(value, |leaf| {
+    value.map_leaves(|leaf| {
         leaf.contains_marks().then(|| Value::NULL.marked(leaf.all_marks()).at(leaf.origin()))
     })
-}
-
-/// Replaces each leaf for which `change` returns a value.
-pub fn replace_leaves(value: &Value, change: impl Fn(&Value) -> Option<Value>) -> Value {
-    let Ok(changed) = value.replace_leaves::<Infallible>(&mut |_, leaf| Ok(change(leaf)));
-    changed
 }
 
 /// Whether some leaf is wanted. Unlike [`Value::leaves`], this does not build their paths.

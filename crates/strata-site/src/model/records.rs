@@ -323,7 +323,8 @@ fn omissions(diff: &Diff) -> Vec<Field> {
     if !diff.remainders.is_empty() {
         fields.push(("remainders", list(diff.remainders.iter().map(remainder))));
     }
-    fields.extend(unless_empty("unread", &(&diff.unread.by_hosts - &diff.strays)));
+    let strays = diff.unread.strays.values().cloned().collect();
+    fields.extend(unless_empty("unread", &(&diff.unread.by_hosts - &strays)));
     fields.extend(unless_empty("not_read", &diff.unread.by_strata));
     fields
 }

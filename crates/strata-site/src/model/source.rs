@@ -6,12 +6,6 @@ use std::sync::Arc;
 use strata_codec::yaml::Outline;
 use strata_codec::{Document, Limits, json};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
-use strata_value::Origin;
-
-/// Returns the location at which a value or a key starts.
-pub fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
-}
 
 /// Converts the start of a span in `file` to a byte offset.
 pub fn offset(file: &SourceFile, span: Span) -> usize {

@@ -6,7 +6,6 @@ use strata_value::Value;
 use strata_value::opaque::is_placeholder;
 
 use super::State;
-use super::marks::replace_leaves;
 use super::records::{SENSITIVE, json};
 
 /// What a table has for a value that Strata cannot know.
@@ -19,7 +18,7 @@ pub fn is_unknown(value: &Value) -> bool {
 
 /// Replaces each [unknown](is_unknown) part of a value with the text [`UNKNOWN`].
 pub fn with_unknown_parts(value: &Value) -> Value {
-    replace_leaves(value, |leaf| is_unknown(leaf).then(|| Value::string(UNKNOWN)))
+    value.map_leaves(|leaf| is_unknown(leaf).then(|| Value::string(UNKNOWN)))
 }
 
 /// The text of one cell, which no spreadsheet runs or reads as another value.

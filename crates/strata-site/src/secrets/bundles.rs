@@ -7,7 +7,7 @@ use strata_files::OldAndNew;
 use strata_value::{Map, Value};
 
 use super::texts::{SecretTexts, TextSearch};
-use crate::model::marks::{hidden_if, replace_leaves};
+use crate::model::marks::hidden_if;
 
 /// Marks each copy of a secret in the old and the new map. A secret of either map counts for both.
 pub(crate) fn with_copies_marked(maps: OldAndNew<Map>) -> OldAndNew<Map> {
@@ -20,5 +20,5 @@ pub(crate) fn with_copies_marked(maps: OldAndNew<Map>) -> OldAndNew<Map> {
     }
     let search = TextSearch::new(&texts);
     let mark = |leaf: &Value| search.finds(leaf.as_str()?).then(|| hidden_if(true, leaf));
-    maps.map(|map| map.map_values(|_, entry| replace_leaves(&entry.value, mark)))
+    maps.map(|map| map.map_values(|_, entry| entry.value.map_leaves(mark)))
 }

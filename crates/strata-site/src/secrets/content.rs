@@ -6,14 +6,14 @@ pub use strata_value::secret_content::{is_secret, may_have_secret, url_passwords
 use strata_value::secret_content::{is_secret_collection, is_secret_key};
 use strata_value::{Marks, Value};
 
-use crate::model::marks::{has_part, map_members, replace_leaves};
+use crate::model::marks::{has_part, map_members};
 
 /// Marks the strings that hold a block of eyaml, a private key, or a URL with a password or a token.
 ///
 /// A key cannot be marked, so a map that has such a key is marked as a whole. So is a list with the lines of a private key.
 pub fn mark(value: &Value) -> Value {
     let value = if has_secret_collection(value) { &with_collections_marked(value) } else { value };
-    replace_leaves(value, |leaf| {
+    value.map_leaves(|leaf| {
         let revealed = leaf.reveal(Marks::SENSITIVE);
         let text = revealed.as_str()?;
         if text.contains(ENCRYPTED) {

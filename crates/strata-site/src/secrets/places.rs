@@ -10,7 +10,6 @@ use strata_lookup::facts::string_at;
 use strata_value::{Map, Value, json};
 
 use super::kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
-use crate::model::marks::replace_leaves;
 
 /// The properties that their types in Puppet always redact.
 pub const PASSWORDS: [(&str, &str); 3] =
@@ -49,7 +48,7 @@ pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
     for secret in secrets_below(&address.split('.').collect::<Vec<_>>(), block) {
         secrets.push(secret.clone());
         let decoded = |leaf: &Value| leaf.as_str().and_then(from_base64).or(Some(Value::NULL));
-        secrets.push(replace_leaves(secret, decoded));
+        secrets.push(secret.map_leaves(decoded));
     }
     for (_, leaf) in block.leaves() {
         let yaml = leaf.as_str().unwrap_or_default();

@@ -19,7 +19,7 @@ use strata_lookup::Segment;
 use strata_settings::shared;
 use strata_value::{Key, Map, Marks, Step, Value};
 
-use crate::model::marks::{map_members, replace_leaves};
+use crate::model::marks::map_members;
 
 /// The keys that `sops` encrypts in a site, as a tree of their names.
 #[derive(Clone, Debug, Default)]
@@ -105,7 +105,7 @@ impl EncryptedKeys {
     /// Marks only leaves, so that maps still merge and compare by their members. The depth of the value bounds the recursion.
     fn mark_here(&self, value: &Value) -> Value {
         if self.is_encrypted {
-            return replace_leaves(value, mark_leaf);
+            return value.map_leaves(mark_leaf);
         }
         if value.as_str().is_some() {
             // A string in place of the map may have its members, as JSON does.

@@ -1,5 +1,6 @@
 //! Reads a file of tests. Anything that could make a test pass without checking is an error.
 
+use strata_codec::span;
 use strata_codec::{Limits, yaml};
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
 use strata_lookup::{Dialect, LookupKey};
@@ -9,7 +10,7 @@ use super::catalog::Expectation;
 use super::expression::{Clause, Expression};
 use super::{Check, Test};
 use crate::ResourceGlob;
-use crate::model::source::{located, span};
+use crate::model::source::located;
 use crate::model::{About, Location, ResourceSyntax};
 
 const CODE: Code = "test-file";

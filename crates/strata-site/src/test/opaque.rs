@@ -3,7 +3,6 @@
 use strata_lookup::DECRYPTED;
 use strata_value::{Type, Value};
 
-use crate::model::marks::replace_leaves;
 use crate::secrets::content::ENCRYPTED;
 
 /// Whether a value has a part that is unknown or encrypted.
@@ -22,7 +21,8 @@ pub(super) fn as_unknown(value: &Value) -> Value {
             Value::unknown_not_null(Type::String)
         }
         Some(_) => value.clone(),
-        None => replace_leaves(&inner, |leaf| leaf.contains_marks().then(|| as_unknown(leaf)))
-            .marked(marks),
+        None => {
+            inner.map_leaves(|leaf| leaf.contains_marks().then(|| as_unknown(leaf))).marked(marks)
+        }
     }
 }

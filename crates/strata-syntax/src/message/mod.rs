@@ -32,9 +32,7 @@ pub(crate) fn noting_limit(mut messages: Vec<Diagnostic>, recorded: usize) -> Di
         let hint = format!("Strata stops at {MAX_ERRORS} syntax errors, so the file may have more");
         messages.push(last.further_hint(Some(&hint)));
     }
-    let mut diagnostics = Diagnostics::new();
-    diagnostics.extend(messages);
-    diagnostics
+    messages.into_iter().collect()
 }
 
 impl SyntaxError {

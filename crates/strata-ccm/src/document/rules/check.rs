@@ -47,9 +47,7 @@ impl Rules {
     /// A required key must not be null or `""`. Validations skip null, lists and maps. Messages
     /// name the rule but never show the value, even if it is not a secret.
     pub fn check(&self, data: &Value) -> Diagnostics {
-        let mut errors = Diagnostics::new();
-        errors.extend(self.violations(data).into_iter().map(|violation| violation.diagnostic));
-        errors
+        self.violations(data).into_iter().map(|violation| violation.diagnostic).collect()
     }
 
     /// Like [`Rules::check`], but also returns which rule failed and how.

@@ -19,7 +19,6 @@ pub(crate) use args::Args;
 use args::Request;
 
 use crate::files::{self, Draft, Trial};
-use crate::global::Global;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{diff, input, output};
 
@@ -36,7 +35,7 @@ struct Outcome {
     trial: Trial,
 }
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let request = match args.request(&sources) {
         Ok(request) => request,
@@ -63,7 +62,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     }
     messages.extend(files::templates_note(&templates));
     messages.extend(Trial::failure(outcomes.iter().map(|it| &it.trial)));
-    report.list_files(global.verbose, &sources);
+    report.list_read(&sources);
     let changed: Vec<_> =
         outcomes.iter().filter(|it| request.change.is_some() && it.texts[0] != *it.old).collect();
     let new_texts = changed.iter().map(|it| (Path::new(&it.name), it.texts[0].as_str())).collect();
@@ -89,7 +88,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             return Ok(report.errors(&errors, &sources));
         }
     }
-    let (color, has_names) = (global.colors(&io::stdout()), paths.len() > 1);
+    let (color, has_names) = (report.global.colors(&io::stdout()), paths.len() > 1);
     output::print_result(status, |out| match &request.change {
         None => outcomes.iter().try_for_each(|it| {
             let name = if has_names { format!("{}: ", one_line(&it.name)) } else { String::new() };
@@ -113,7 +112,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         Some(_) if is_filter => write!(out, "{}", outcomes[0].texts[0]),
         Some(_) => changed
             .iter()
-            .filter(|_| !global.quiet)
+            .filter(|_| !report.global.quiet)
             .try_for_each(|it| writeln!(out, "{}", one_line(&it.name))),
     })
 }

@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
+use strata_codec::span;
 use strata_diagnostics::{Edit, Fix};
 use strata_site::lint::fix::edit::{REMOVES_KEY, removal, written};
-use strata_site::model::source::{offset, span};
+use strata_site::model::source::offset;
 use strata_value::{Entry, Key};
 
 use crate::data_file::DataFile;

@@ -16,10 +16,10 @@ mod uses;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Span, did_you_mean, first_of};
 use strata_hiera::Layer;
 use strata_site::lint::{Report, Rule, Settings};
-use strata_site::model::source::span;
 use strata_value::{Entry, Key};
 
 use super::{Focus, fix};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::span;
 use strata_hiera::index::Tokens;
-use strata_site::model::source::span;
 use strata_value::Entry;
 
 use super::namespace;

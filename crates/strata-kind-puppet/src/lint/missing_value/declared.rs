@@ -10,10 +10,10 @@
 use std::collections::BTreeMap;
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::Span;
 use strata_puppet::Body;
 use strata_site::model::HostId;
-use strata_site::model::source::span;
 use strata_value::Value;
 
 use super::answers::{Answers, Asked, Witness};

@@ -12,11 +12,11 @@ mod resources;
 use std::collections::BTreeSet;
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_puppet::{Declaration, Parameter};
 use strata_site::lint::{Report, Rule};
 use strata_site::model::HostId;
-use strata_site::model::source::span;
 
 use super::Focus;
 use crate::Site;

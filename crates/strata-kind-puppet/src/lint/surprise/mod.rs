@@ -9,11 +9,12 @@ mod reading;
 use std::ops::Range;
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Severity};
 use strata_hiera::index::LOOKUP_OPTIONS;
 use strata_hiera::types::{Problem, Verdict};
 use strata_site::lint::Rule;
-use strata_site::model::source::{offset, span};
+use strata_site::model::source::offset;
 use strata_site::secrets::suggests_secret;
 use strata_value::{Entry, Key, Marks, Origin, Value};
 

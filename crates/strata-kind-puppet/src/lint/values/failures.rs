@@ -2,12 +2,12 @@
 //!
 //! A *trail* lists the keys that tokens have led through, up to the error, each with the place of its token.
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::{AnyHost, Index as _, OptionsEntry, Outcome, Section};
 use strata_hiera::{Kind, Scope, code};
 use strata_site::lint::{Rule, location};
 use strata_site::model::HostId;
-use strata_site::model::source::span;
 use strata_value::{Key, Origin};
 
 use super::Trial;

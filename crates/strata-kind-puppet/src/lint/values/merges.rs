@@ -1,9 +1,9 @@
 //! `merge-conflict`: merges that fail or drop data.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Span};
 use strata_merge::Decision;
 use strata_site::lint::Rule;
-use strata_site::model::source::span;
 use strata_value::{Kind, Path, Value};
 
 use super::Trial;

@@ -13,13 +13,13 @@ mod references;
 mod types;
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::span;
 use strata_diagnostics::{Code, Diagnostic, Span};
 use strata_hiera::index::{Outcome, Resolution, merge_strategy};
 use strata_merge::Strategy;
 use strata_puppet::{Excerpt, Lookup, Merge};
 use strata_site::lint::{Rule, location};
 use strata_site::model::HostId;
-use strata_site::model::source::span;
 use strata_value::{Entry, Origin, Value};
 
 use crate::Site;

@@ -2,11 +2,11 @@
 //!
 //! A finding belongs to the key that has the token, not to keys that refer to it.
 
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::Use;
 use strata_hiera::{LookupKey, Reference};
 use strata_site::lint::{Rule, did_you_mean_or};
-use strata_site::model::source::span;
 use strata_value::{Key, Origin};
 
 use super::Trial;

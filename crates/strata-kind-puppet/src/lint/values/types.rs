@@ -1,10 +1,10 @@
 //! `type-mismatch`: the result of a [`Trial`] does not fit the type of its class parameter, or that in a call.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Severity, Span};
 use strata_hiera::types::{MAX_PROBLEMS, Mismatch, PathStep, Problem};
 use strata_merge::Strategy;
 use strata_site::lint::Rule;
-use strata_site::model::source::span;
 use strata_value::Value;
 
 use super::{Trial, in_entry};

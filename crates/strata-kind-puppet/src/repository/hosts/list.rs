@@ -11,6 +11,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_codec::Limits;
+use strata_codec::span;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceFile, one_line};
 use strata_files::path::PathExt as _;
@@ -18,7 +19,6 @@ use strata_repository::hosts::new_host::merged;
 use strata_repository::hosts::{belongs, natural_order};
 use strata_repository::input::MAX_BYTES;
 use strata_site::Sample;
-use strata_site::model::source::span;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::repository::{PuppetSite, Version, layout};

@@ -11,9 +11,9 @@
 
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 use strata_settings::shared::overlay;
-use strata_site::model::source::span;
 use strata_value::{Entry, Key, Map, Path, Value};
 
 use super::chart::{Chart, Dependency};

@@ -3,8 +3,8 @@
 //! A section can have a condition such as `spring.config.activate.on-profile: prod & !eu`, the older
 //! `spring.profiles`, or `spring.config.activate.on-cloud-platform`.
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, one_line};
-use strata_site::model::source::span;
 
 use super::{names_at, sets_list};
 use crate::conventions::tree::Property;

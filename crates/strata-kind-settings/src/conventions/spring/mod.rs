@@ -16,9 +16,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_codec::Limits;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostics, SourceMap, Span};
 use strata_files::{Entries, Files, path};
-use strata_site::model::source::span;
 use strata_value::Value;
 
 use super::tree::Property;

@@ -6,10 +6,10 @@
 use std::cell::OnceCell;
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::Files;
 use strata_site::model::marks::{has_leaf, hidden_if};
-use strata_site::model::source::span;
 use strata_value::{Map, Marks, Origin, Value, json};
 
 use super::properties::typed;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use strata_codec::span;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, one_line};
 use strata_files::Files;
-use strata_site::model::source::span;
 
 use super::order::Run;
 use super::{build, place_of};

@@ -42,7 +42,6 @@ impl Ledger<'_> {
             unknown: found.unknown,
             gaps: found.gaps,
             unread: UnreadFiles::default(),
-            strays: BTreeSet::new(),
             is_filtered: false,
             changed_files: self.paths.values().map(|entry| entry.name.clone()).collect(),
             moved_keys: found.moved_keys,
@@ -172,10 +171,7 @@ impl Ledger<'_> {
                     false
                 }
                 Some(Evidence::Unread) => {
-                    if entry.is_foreign {
-                        diff.strays.insert(entry.name.clone());
-                    }
-                    diff.unread.by_hosts.insert(entry.name);
+                    diff.unread.by_hosts.insert(entry.name.clone());
                     entry.is_foreign
                 }
                 Some(Evidence::NoInput) => !entry.is_read,
@@ -183,6 +179,9 @@ impl Ledger<'_> {
             };
             if is_not_read && let Some(changes) = self.changes {
                 let path = from_root(path, changes).slashed();
+                if entry.is_foreign && matches!(entry.evidence, Some(Evidence::Unread)) {
+                    diff.unread.strays.insert(path.to_string(), entry.name);
+                }
                 if FileClass::of(&path) != FileClass::Incidental {
                     diff.unread.by_strata.insert(path.into_owned());
                 }

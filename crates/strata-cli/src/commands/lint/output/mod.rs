@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, HashMap};
 use std::io;
 
 use clap::ValueEnum;
-use strata_diagnostics::without_bom;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Label, Look, Severity, SourceMap};
 use strata_repository::lint::Linted;
 use strata_site::secrets::Secrets;
@@ -265,8 +264,9 @@ impl Findings<'_> {
         let (file, range) = self.sources.resolve(label?.span)?;
         let position = |offset: usize| {
             let (line, _) = file.line_column(offset as u32);
-            let before = file.text().get(file.line_start(line)?..offset).unwrap_or_default();
-            Some((line, without_bom(before).chars().count() + 1))
+            let start = file.line_start(line)?.max(file.content_start());
+            let before = file.text().get(start..offset).unwrap_or_default();
+            Some((line, before.chars().count() + 1))
         };
         let (line, column) = position(range.start)?;
         let end = position(range.end)?;

@@ -10,6 +10,7 @@ mod syntax;
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashMap;
+use strata_codec::span;
 use strata_diagnostics::Diagnostic;
 use strata_value::{Key, Map, Value};
 
@@ -19,7 +20,7 @@ use crate::lint::Rule;
 use crate::lint::fix::note_no_fix;
 use crate::lint::fix::steps::{self, Step, keep_harmless};
 use crate::lint::{Change, location, withhold};
-use crate::model::source::{offset, span};
+use crate::model::source::offset;
 use doubt::Doubts;
 use syntax::Syntax;
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
+use strata_codec::span;
 use strata_codec::yaml::{self, Flavor, Outline};
 use strata_codec::{Limits, json};
 use strata_diagnostics::{Fix, SourceFile};
@@ -14,7 +15,7 @@ use strata_value::Value;
 
 use crate::layers::LayeredFleet;
 use crate::lint::fix::edit::{remove_attribute, remove_from_map};
-use crate::model::source::{offset, outline, span};
+use crate::model::source::{offset, outline};
 
 #[derive(Clone, Copy)]
 pub(super) enum Syntax {
