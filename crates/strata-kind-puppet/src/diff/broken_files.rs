@@ -23,10 +23,10 @@ use crate::code::puppetfile;
 
 /// Adds the new errors of the changed code and of the changed Puppetfiles to `found`.
 pub(super) fn add_errors(files: &TreeChanges<'_>, found: &mut Differences, ledger: &Ledger<'_>) {
-    // A failing host has most likely met the same error, and says more about it.
+    // Skip the errors of code if a host fails: it has most likely met the same error, and says more about it.
     let has_failure =
         of_resources(found).any(is_failure) || found.remainders.iter().any(Remainder::is_error);
-    // A diff of selected hosts is not about the classes of the other hosts.
+    // Skip them in a diff of selected hosts too, which is not about the classes of the other hosts.
     if !has_failure && !ledger.others_may_change() {
         add_syntax_errors(files, found);
         add_unknown_types(files, found);
@@ -103,7 +103,7 @@ fn add_unknown_types(files: &TreeChanges<'_>, found: &mut Differences) {
         if new.is_empty() {
             continue;
         }
-        // An old error may have moved to another file.
+        // An old error may have moved to another file, so compare only the messages, across all changed files.
         let old = unknown_types(sites.old, &names);
         for (file, unknown) in new {
             let message = unknown.error.message.clone();

@@ -118,7 +118,7 @@ fn number_signatures(sites: OldAndNew<&Site>) -> OldAndNew<Vec<u32>> {
         for (id, source) in (0..).zip(site.hierarchy.sources.iter()) {
             let level = &site.hierarchy.levels[source.level];
             let kind = (level.section(), level.reader(), level.is_only(), source.slot.is_only);
-            // All samples may read two files that no host reads together, so the hosts are not enough.
+            // The same samples may read two files that no host reads together. So also compare the condition that selects the file.
             let choice = if site.is_open(id) { Some(site.hierarchy.choice_of(id)) } else { None };
             let absent_above = site.absent_places_above(id);
             signatures.push((level.layer(), kind, &source.hosts, choice, absent_above));

@@ -48,7 +48,7 @@ impl<'f> WrittenSecrets<'f> {
         if is_manifest(path) {
             return self.lines_in_manifest(texts);
         }
-        // No parser follows the values in Ruby and in templates.
+        // No parser follows the values in Ruby and in templates, so any sign of a secret hides the whole file.
         let has_own_secret = texts.into_iter().any(makes_secret);
         if has_own_secret || is_suspect_path(path) || self.is_secret_file(path) {
             return None;

@@ -23,7 +23,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
                 }
                 let module = class.split("::").next().unwrap_or_default();
                 let close = did_you_mean(&class, code.classes(""));
-                // The server may have a module that the repository does not name.
+                // The server may have modules that the repository does not name. So the module must be installed, or the name a typo.
                 let is_proven = code.modules.installed.contains(module)
                     || close.is_some() && !code.modules.are_computed;
                 if !is_proven || site.lacks_module(module) {

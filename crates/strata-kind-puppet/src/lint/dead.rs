@@ -53,10 +53,11 @@ pub(super) fn check(
     cohorts: &[Cohort<'_>],
     report: &mut Report,
 ) {
+    // A key that chooses levels is also looked up without those levels, so a value that they replace may still be needed.
     if key.values.len() < 2 || site.chooses_levels(key.name.root()) {
         return;
     }
-    // A verdict depends on those above it, but not on those below.
+    // The verdict on a value depends only on the verdicts above it, so the last value in focus is the last to judge.
     let Some(last) = key.values.iter().rposition(|link| focus.has_link(site, *link)) else {
         return;
     };
@@ -77,14 +78,14 @@ pub(super) fn check(
     let mut removed = HashSet::new();
     for link in &key.values[..=last] {
         let Some(definition) = site.definition(*link) else { continue };
-        // The data of a module is there to be replaced.
+        // The values of a module are defaults that sites are meant to replace, so they do not count as dead.
         if definition.file.layer.is_module() {
             continue;
         }
         let Some(uses) = uses.remove(&link.entry) else { continue };
         let value = &definition.entry.value;
         let Some(verdict) = judge(value, &uses, &removed) else { continue };
-        // If an equal value above hides this one, the finding there is enough.
+        // Skip a value that is dead only once the redundant values above it are removed. The findings about those are enough.
         if !removed.is_empty() && judge(value, &uses, &HashSet::new()).is_none() {
             continue;
         }
@@ -191,7 +192,7 @@ impl<'a> Lookup<'a> {
             && self.cohort.groups().iter().all(|hosts| agree_for(Some(hosts[0])))
     }
 
-    /// Returns the value that a chain gives, unless the lookup fails or the value is in doubt.
+    /// Returns the value that a chain gives, unless the lookup fails or the value is in doubt. With `None`, variables stay unknown.
     fn result(&self, chain: &[Link], host: Option<HostId>) -> Option<Value> {
         let resolved = self.cohort.resolve(chain, Some(&self.strategy), host);
         let Outcome::Value(value) = resolved.outcome else { return None };

@@ -14,7 +14,7 @@ use super::{Focus, missing_value};
 use crate::Site;
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
-    // Following all declarations takes long, and most sites have no such default.
+    // Following all declarations takes long, so it waits for the first default that does not fit. Most sites have none.
     let declared = LazyCell::new(|| missing_value::declared::classes(site));
     for found in focus.own_code(site).map(|file| &file.found) {
         let classes = found.classes.iter().map(|class| (class, true));

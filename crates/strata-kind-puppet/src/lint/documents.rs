@@ -35,7 +35,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     }
 }
 
-/// Reports an error that makes a file unreadable. Puppet refuses unquoted dates; the reader names the first, and this all.
+/// Reports an error that makes a file unreadable. The reader stops at the first unquoted date, so this reports the other dates too.
 pub(super) fn of_error(site: &Site, error: &Diagnostic) -> Vec<Diagnostic> {
     let rule = Rule::for_reader_message(error).unwrap_or(Rule::Syntax);
     let finding = rule.adopt(error.clone());
@@ -63,7 +63,7 @@ pub(super) fn of_notice(site: &Site, warning: &Diagnostic) -> Option<Diagnostic>
     }
     // The warning may be about a second YAML document.
     let (file, at) = site.sources().resolve(location(warning))?;
-    // Parsing marks a file as data, which would hide the values of hiera.yaml in excerpts.
+    // Parse a copy, because parsing marks a file as data, which would hide the values of hiera.yaml in excerpts.
     let copy = SourceFile::new(file.name(), Arc::clone(file.text()));
     let (second_document, data) = Reader::Yaml.parse(&copy).ok()?.later_data(&file)?;
     if offset(&file, second_document) != at.start {

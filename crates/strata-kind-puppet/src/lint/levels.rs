@@ -48,7 +48,7 @@ fn add_warning(site: &Site, warning: &Diagnostic, is_one_string: bool, report: &
         return;
     }
     if is_one_string && warning.code == code(Kind::Data) {
-        // The file was meant to have keys, and lacks the spaces after its colons.
+        // A data file that is one string was probably meant to have keys, and lacks the spaces after its colons.
         report.findings.push(Rule::Syntax.adopt(warning.clone()));
     } else {
         report.notices.push(warning.clone());
@@ -64,7 +64,7 @@ fn check_unknown_data(site: &Site, report: &mut Report) {
         }
         if level.reader().is_some() {
             for absent in absent(&site.tree, level) {
-                // `wrong-token` says why there is no data at such a path.
+                // Skip a path with `${`, because `wrong-token` already says why it has no data.
                 if !absent.path.contains("${") && reported.insert(absent.path.clone()) {
                     add_absent(site, &absent, report);
                 }

@@ -66,7 +66,7 @@ impl Site {
         let mut report =
             Report { files: self.hierarchy.files_in_use().count(), ..Report::default() };
         upgrade::check(self, fleets, &mut report);
-        // The rules that the other comments name have not run.
+        // Most rules have not run, so the `allow` comments that name them must not count as unused.
         let mut settings = settings.clone();
         settings.ignore.push(Rule::UnusedAllow);
         self.finish(report, Focus::Site, &settings)
@@ -88,6 +88,7 @@ impl Site {
         findings
     }
 
+    /// Runs all rules. With a `fleet`, that includes the rules of `--catalogs`, which compile each of its hosts.
     fn lint_in(&self, focus: Focus<'_>, settings: &Settings, fleet: Option<&Fleet>) -> Report {
         let mut report = Report::default();
         levels::check(self, focus, &mut report);
@@ -168,7 +169,7 @@ impl Site {
         let cohorts = self.cohorts(key, &inputs, []);
         report.findings = values::check(self, key, &cohorts);
         dead::check(self, focus, key, &cohorts, &mut report);
-        // A value that a merge drops is reported as that.
+        // A value that a merge drops is reported as `merge-conflict`, and `never-wins` would only repeat that.
         if report.findings.iter().any(|finding| finding.code == Rule::MergeConflict.code()) {
             report.findings.retain(|finding| finding.code != Rule::NeverWins.code());
         }

@@ -25,7 +25,7 @@ const BUILT_IN: [&str; 10] = [
 ];
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
-    // The errors of Ruby are reported with the file.
+    // Skip an ERB template with errors, because `syntax` already reports those.
     let is_checked =
         |file: &&CodeFile| file.errors.is_empty() || file.place.language != Some(Language::Erb);
     let places: Vec<_> = focus.own_code(site).filter(is_checked).map(|file| &file.place).collect();
@@ -63,7 +63,7 @@ fn finding(site: &Site, unknown: UnknownName) -> Option<Diagnostic> {
                 .map(|close| format!("did you mean `{close}`?"));
             Rule::UnknownClass
         }
-        // A function or a type without `::` can come from any module.
+        // A function or a type without `::` can come from any module, so an unknown one is at most a warning.
         NameKind::Global => {
             if site.may_lack_plugin(&name) {
                 return None;

@@ -26,7 +26,7 @@ struct Matches<'s> {
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     let matches = LazyCell::new(|| Matches::new(site));
     for file in focus.files_in_use(site) {
-        // A module declares options for the data of its users.
+        // A module declares options for the data of its users, so its entries are not unused if they match no key here.
         let is_of_module = file.layer.is_module() || site.code.modules.own.is_some();
         for entry in file.options.iter() {
             let problems = entry.check(&site.code.aliases);

@@ -37,7 +37,7 @@ impl Site {
         let places: Vec<_> =
             labels.filter_map(|label| self.sources().locate(label.span.start)).collect();
         places.iter().all(|at| {
-            // An excerpt includes a single line between two labels.
+            // If only one line lies between two labels, the excerpt shows it too. So that line must be ordinary as well.
             let shows_next = places
                 .iter()
                 .any(|other| other.file.name() == at.file.name() && other.line == at.line + 2);

@@ -14,7 +14,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     for file in focus.files(site) {
         for offset in secrets_in(file.text.text()) {
             let mut finding = finding(&file.text, offset);
-            // In a broken file, a line of the secret can look like a key.
+            // Name the key only if the file parses. In a broken file, a line of the secret can look like a key.
             if file.document().is_some()
                 && let Some(key) = file.outline().root(offset)
                 && !site.secrets().is_secret_leaf(&key.to_value())

@@ -24,7 +24,7 @@ fn placeholders(catalog: &Catalog) -> Vec<Diagnostic> {
         catalog.resources.iter().filter_map(|resource| resource.declared_by).collect();
     let mut findings = Vec::new();
     for (at, resource) in catalog.resources.iter().enumerate() {
-        // A class or a defined type may not use the string, and a message is meant to hide the secret.
+        // Skip classes and defined types, which may never use the string, and `notify`, whose message is meant to hide the secret.
         if matches!(resource.ty, "Class" | "Notify") || declarers.contains(&at) {
             continue;
         }
@@ -55,7 +55,7 @@ fn has_placeholder(value: &Value) -> bool {
 
 /// Reports the fragments whose `target` is no `concat` of the host.
 fn stray_fragments(catalog: &Catalog) -> Vec<Diagnostic> {
-    // Code that Strata has not run may declare the `concat`.
+    // Code that Strata has not run may declare the `concat`, so only a whole catalog can show that it is missing.
     let is_whole = catalog.tolerated_errors.is_empty()
         && !catalog.gaps.iter().any(|gap| gap.collects.is_none_or(concat::may_declare_file));
     if !is_whole {

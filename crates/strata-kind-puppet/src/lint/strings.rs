@@ -40,7 +40,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
 }
 
 fn check_paths(site: &Site, report: &mut Report) {
-    // The levels may share a `datadir`.
+    // The levels may share a `datadir`, and the set gives it only one finding.
     let mut places = BTreeSet::new();
     for level in site.hierarchy.levels.iter() {
         for (path, place) in level.paths().chain([level.datadir()]) {
@@ -96,9 +96,10 @@ fn text_after_secret(leaf: &Value) -> Option<Diagnostic> {
     let block = leaf.as_str()?.trim_start_matches([' ', '"', '\'']).strip_prefix(ENCRYPTED)?;
     let (_, after) = block.split_once(']')?;
     let next_line = after.trim_start_matches('\n');
-    // A key and its certificate may each have a line.
+    // Another block on the next line is not stray text: a key and its certificate may each have a line.
     let has_only_blocks =
         next_line.is_empty() || after.starts_with('\n') && next_line.starts_with(ENCRYPTED);
+    // Text that starts with a separator, as in `ENC[…]@db`, builds a value on purpose.
     let is_joined = after.starts_with(['@', ':', '/', '.', ',', ';', '&', '?', '-', '_', '%'])
         && after.trim_end().len() > 1;
     if has_only_blocks || is_joined {
@@ -130,7 +131,7 @@ fn damage(rest: &str) -> Option<&'static str> {
 /// Reads the length of a DER sequence of 256 to 65,535 bytes, as PKCS #7 has it for all usual secrets (X.690, 8.1.3).
 fn stated_length(digits: &[u8]) -> Option<usize> {
     const HEADER_BYTES: usize = 4;
-    /// Examples and test data have shorter ones that only start like a secret.
+    /// Shorter blocks are not checked, because examples and test data have some that only start like a secret.
     const MIN_DIGITS: usize = 64;
     let header = Base64::decode_vec(std::str::from_utf8(digits.get(..MIN_DIGITS)?).ok()?).ok()?;
     let [0x30, 0x82, high, low, ..] = header[..] else { return None };

@@ -34,7 +34,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         for (entry, tokens) in file.map.iter().zip(file.tokens.iter()) {
             let malformed = tokens.errors.iter().map(|error| Rule::Syntax.adopt(error.clone()));
             for mut finding in malformed.chain(undefined_in(site, tokens, &mut known)) {
-                // Such a token is probably part of a password.
+                // A bad token in a secret is probably just a part of the password, so the finding must not quote it.
                 if site.secrets().has_token(entry) || looks_accidental(entry.key, tokens) {
                     finding.hide_source = true;
                     finding.message = format!(
@@ -60,7 +60,7 @@ fn undefined_in(site: &Site, tokens: &Tokens, known: &mut Undefined) -> Vec<Diag
     findings
 }
 
-/// Reports a key whose references multiply past the limit. It counts them, because a lookup would first do all the work.
+/// Reports a key whose references multiply past the limit. It counts the tokens instead of resolving them, which would take long.
 pub(super) fn too_many(site: &Site, key: &IndexedKey) -> Option<Diagnostic> {
     let name = key.name.root();
     let written = site.definitions(key).next()?;

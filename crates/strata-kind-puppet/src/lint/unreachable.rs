@@ -22,7 +22,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
             continue;
         }
         let level = &hierarchy.levels[*level];
-        // A module also has data for systems that this site does not run.
+        // A module also has data for systems that this site does not run, so its unread files are not reported.
         let is_for_hosts = !level.layer().is_module()
             && level.section() == Section::Main
             && !level.is_assumed_missing();

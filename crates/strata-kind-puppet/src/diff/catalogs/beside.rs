@@ -69,7 +69,7 @@ fn changed_plugins(trees: OldAndNew<&Tree>) -> Vec<String> {
     for name in names {
         let old_path = plugins.old.get(name);
         let new_path = plugins.new.get(name);
-        // Two environments may share a directory of modules.
+        // Two environments may share a directory of modules, so equal paths are one and the same file.
         if old_path == new_path {
             continue;
         }

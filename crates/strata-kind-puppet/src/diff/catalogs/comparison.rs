@@ -187,7 +187,7 @@ impl<'f> CatalogComparison<'f> {
             }
         }
 
-        // If no host has a catalog, Strata probably lacks a part of the site. The data is then all that it knows.
+        // If no host has a catalog, Strata probably lacks a part of the site. It then knows only the data, so the keys close the hosts.
         if !hosts.is_empty() && outcomes.values().all(|outcome| outcome.compared().is_none()) {
             for id in outcomes.keys() {
                 ledger.close_host(*id);
@@ -195,7 +195,7 @@ impl<'f> CatalogComparison<'f> {
             return CatalogExtent::KeysOnly;
         }
         if self.fleets.new.is_of_module() {
-            // Another class of the module may read a key that has no effect on the samples.
+            // Another class of the module may read a key that has no effect on the samples, so such a key is a gap.
             for key in changed_keys.idle_everywhere(&outcomes) {
                 ledger.add_gap(gaps::OTHER_USES, key);
             }
@@ -247,7 +247,7 @@ impl<'f> CatalogComparison<'f> {
             coverage::close_pending(files, &self.reads(), &self.missing, ledger);
         }
         if extent == CatalogExtent::AllHosts && !reached.has_unknown_reader {
-            // Each host that may read a foreign file has a change or a doubt.
+            // Each host that may read a foreign file has a change or a doubt, so all those files can be closed.
             coverage::close_foreign(files, &self.reads(), ledger);
         } else {
             files.close_unnamed(ledger);

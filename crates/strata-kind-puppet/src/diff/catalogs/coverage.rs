@@ -27,7 +27,7 @@ pub(super) fn close_foreign(
         return;
     }
     let read = reads.identities(changes.fleets);
-    // A catalog does not list the files that Ruby reads from its own module.
+    // A catalog does not list the files that Ruby reads from its own module. So a file in a module counts as read if a text names it.
     let mut modules = Vec::new();
     for tree in changes.fleets.new.trees() {
         for directory in module_directories(tree).values() {
@@ -65,7 +65,7 @@ pub(super) fn close_pending(
         environment_files: fleets.new.trees().map(files_directory).collect(),
     };
     for path in &changes.loaded {
-        // Ruby that has not run may load it for another host.
+        // With an unseen reader, the file stays open: Ruby that has not run may load it for another host.
         if read.contains(*path) && !reads.has_unseen_reader {
             ledger.close(path, Evidence::Compared);
         } else {
@@ -103,7 +103,6 @@ pub(super) fn close_pending(
     }
 }
 
-/// Returns the `files` directory of an environment.
 fn files_directory(tree: &Tree) -> String {
     clean(&format!("{}/files", tree.layout().environment_directory(tree.files())))
 }
@@ -128,7 +127,7 @@ impl OtherReaders {
     fn acts_only_through_catalogs(&self, file: &PendingFile) -> bool {
         let path = &file.name;
         match file.gap {
-            // Strata does not read the output of `puppet generate types`.
+            // `.resource_types` has the output of `puppet generate types`. Strata does not read that, so no catalog shows its effect.
             gaps::CODE => is_compiled(path) && !has_directory(path, ".resource_types"),
             // The server may serve the environment's own files through a mount that Strata does not know.
             Gap::FILE => {
@@ -149,7 +148,7 @@ impl OtherReaders {
         }
         let path = &file.name;
         match file.gap {
-            // Hiera runs the function of a level, and Strata has its own versions of stdlib's functions.
+            // A function can run unlisted: Hiera calls the function of a level, and Strata has its own versions of stdlib's functions.
             gaps::CODE if has_directory(path, "functions") => {
                 self.has_unseen_reader || self.has_unknown_level || has_directory(path, "stdlib")
             }

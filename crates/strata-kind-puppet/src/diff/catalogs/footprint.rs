@@ -122,6 +122,7 @@ impl Footprint {
         if self.keys.is_empty() {
             return false;
         }
+        // A catalog does not list the keys of a failed lookup, so it may have read any of them.
         if new.has_failed_lookup {
             return true;
         }
@@ -136,7 +137,7 @@ impl Footprint {
         new: &HostCatalog,
     ) -> bool {
         let Some(changed) = &self.data_files else { return true };
-        // An opaque value stands for the files that the index has for the host, even those that it only may read.
+        // Check each file that the index has for the host, even one that it only may read, because an opaque value stands for those.
         for fleet in fleets {
             let (part, local) = fleet.place(host);
             let hierarchy = &part.site.hierarchy;
@@ -147,7 +148,7 @@ impl Footprint {
                 }
             }
         }
-        // The variable of a class can choose a file that the index does not expect.
+        // The variable of a class can choose a file that the index does not expect, so check the catalog's own list too.
         let files = fleets.new.tree(host).files();
         new.data_paths.iter().any(|path| changed.contains(&files.identity(path)))
     }

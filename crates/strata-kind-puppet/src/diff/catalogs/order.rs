@@ -39,7 +39,6 @@ fn has_own_order(all: &[Resource], containers: &[&Resource], others: &[&Resource
     false
 }
 
-/// Returns the type and the title.
 const fn name(resource: &Resource) -> (&str, &Value) {
     (resource.ty, &resource.title)
 }

@@ -38,7 +38,7 @@ fn purge_of(directory: &Resource) -> Option<Purge> {
         value.and_then(Value::as_bool) == Some(true)
             || matches!(value.and_then(Value::as_str), Some("true" | "yes"))
     };
-    // Each of these may spare the file.
+    // Each of these attributes may spare the file, so with one of them the purge is not certain.
     let has_exceptions =
         ["ignore", "recurselimit", "source"].iter().any(|name| directory.parameter(name).is_some());
     let purges =

@@ -25,7 +25,6 @@ pub(super) struct ReachedHosts {
     pub has_unknown_reader: bool,
 }
 
-/// Says whether a host may read a changed file.
 enum ReadsChange {
     Possibly,
     No,
@@ -55,7 +54,7 @@ impl ReachedHosts {
         reached.hosts.extend(found.possible.values().flatten());
         let has_many_samples = fleets.new.is_typical() && all.len() > FEW_SAMPLES;
         if has_many_samples && !(is_gate && files.may_name_foreign_file()) {
-            // There are too many samples to evaluate them all.
+            // There are too many samples to evaluate them all. Only a gate does so, if a text may name a changed foreign file.
             reached.has_unknown_reader = true;
         } else if !files.foreign.is_empty() {
             let others: Vec<_> = all.filter(|id| !reached.hosts.contains(id)).collect();

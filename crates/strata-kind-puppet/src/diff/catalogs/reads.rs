@@ -90,7 +90,7 @@ pub(super) fn has_all_variables(fleet: &Fleet) -> bool {
     for site in fleet.sites() {
         let names: BTreeSet<_> = site.hierarchy.used_variables().map(|used| &used.name).collect();
         for name in names {
-            // The second test may run the main manifest for each host.
+            // `may_get_later` comes second, because it may run the main manifest for each host.
             if !site.code.sets_variable(name) && site.hosts.may_get_later(name) {
                 return false;
             }

@@ -84,7 +84,7 @@ impl RubyFile {
         let is_in_same_module =
             format!("/{}", self.path).contains(&format!("/{}/lib/", target.module));
         if is_in_same_module {
-            // It may compute the path, or load a whole directory.
+            // Ruby in the same module may compute the path, or load a whole directory. So the file's stem or a glob is enough.
             return [target.stem, "Dir[", "Dir.glob"].iter().any(|hint| self.text.contains(hint));
         }
         self.text.contains(target.path_in_lib.trim_end_matches(".rb"))

@@ -67,7 +67,7 @@ impl<'f> ServedFiles<'f> {
     /// Whether any file of any module may differ.
     pub(super) fn may_differ(&self) -> bool {
         let (Some(changes), Some(paths)) = (self.changes, &self.changed_paths) else { return true };
-        // A link may also lead to a module, or to a directory of them.
+        // A link may also lead to a module, or to a directory of them. So if there are links, any changed path counts.
         let may_differ_behind_link = !changes.changed.is_empty() && !changes.links.is_empty();
         may_differ_behind_link || !paths.is_empty()
     }
@@ -222,7 +222,7 @@ fn has_known_content(tree: &Tree, resource: &Resource) -> bool {
     has_only_served_urls
         && resource.parameter("source_permissions").is_none()
         && !paths.is_empty()
-        // Puppet makes a link of a source that is one.
+        // If a source is a symbolic link, Puppet creates a link instead of copying the content.
         && !paths.values().any(|path| is_link(tree, path))
 }
 
@@ -263,7 +263,7 @@ fn find_files(tree: &Tree, served_names: &[String], select: SourceSelect) -> Pat
 
 /// Adds the file at `path`, or all files below it.
 fn add_files(tree: &Tree, path: &str, name: &str, found: &mut PathsByName) {
-    /// Symbolic links can form loops.
+    /// Bounds the recursion, because symbolic links can form loops.
     const MAX_DEPTH: usize = 32;
     match tree.files().list(path, Entries::All) {
         Ok(Some(entries)) if name.matches('/').count() < MAX_DEPTH => {

@@ -41,7 +41,7 @@ impl Subscriptions {
         let positions = HashMap::with_capacity(catalog.resources.len());
         let mut subscriptions = Self { graph: RefreshGraph(nodes), positions };
         for (at, resource) in catalog.resources.iter().enumerate() {
-            // Secret titles all look the same.
+            // Secret titles all look the same, so they cannot serve as names.
             if resource.is_collected && !forms::has_secret(&resource.title) {
                 subscriptions.add_names(at, resource);
             }
@@ -112,7 +112,6 @@ impl Subscriptions {
         strings(references).iter().filter_map(|reference| self.find(reference)).collect()
     }
 
-    /// Finds the resource that sends the event of an edit.
     fn sender_of(&self, catalog: &Catalog, edit: &Edit) -> Option<usize> {
         let at = if edit.role == Role::Assembled {
             self.find(&edit.key.replacen("Concat", concat::FILE, 1))?
@@ -120,7 +119,7 @@ impl Subscriptions {
             self.find(&edit.key)?
         };
         let resource = &catalog.resources[at];
-        // The members of a container have their own edits.
+        // A container sends no event itself, because its members have their own edits.
         let is_container = !self.graph.0[at].members.is_empty()
             || (resource.ty == "Class" && !is_of_missing_module(catalog, resource));
         let is_new_anchor = resource.ty == "Anchor" && edit.kind == Kind::Added;

@@ -17,7 +17,6 @@ use crate::Fleet;
 use crate::catalog::HostCatalog;
 use crate::diff::has_directory;
 
-/// The position of a change in a list of groups.
 #[derive(Clone, Copy)]
 struct ChangePosition {
     group: usize,
@@ -32,7 +31,7 @@ pub(super) fn add_templates(fleet: &Fleet, hosts: &[HostToCompare], groups: &mut
     let found = parallel::map_deep(&hosts, |host| {
         let id = host.ids.new;
         let mut found = Vec::new();
-        // If only the explanation exceeds a limit, the changes keep their lines in the manifests.
+        // An explained catalog can exceed a limit that the plain one did not. The changes then keep only their lines in the manifests.
         let Ok(catalog) = fleet.explained_catalog(id) else { return found };
         for &position in &texts_by_host[&host.id] {
             let edit = &groups[position.group].changes[position.change].edit;
@@ -80,7 +79,7 @@ fn templates_of_hunks(catalog: &HostCatalog, content: &Content, edit: &Edit) -> 
     let lines = catalog.explain_lines(content);
     let mut positions = Vec::new();
     for hunk in &edit.excerpt.hunks {
-        // The neighbor of a lost line may be from another fragment.
+        // In an assembled file, skip a hunk that only loses lines: the line now at its place may be from another fragment.
         if !hunk.gained.is_empty() || edit.role != Role::Assembled {
             positions.push(hunk.start.min(lines.len().saturating_sub(1)));
         }

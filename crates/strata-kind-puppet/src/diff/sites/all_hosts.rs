@@ -61,7 +61,7 @@ impl Fleet {
         let touched = parallel::map(&keys, |key| is_touched(key).then_some(key));
         let touched: Vec<_> = touched.into_iter().flatten().collect();
         if !touched.is_empty() {
-            // The code says which keys are secrets.
+            // Comparing the touched keys needs the code, because it says which of them are secrets.
             read_code(fleets);
         }
 
@@ -186,7 +186,7 @@ impl<'f> PartPair<'f> {
         let old_variables = old.variables();
         let new_variables = new.variables();
         for same_files in new.site.hosts.by_sets(old.sets().chain(new.sets())) {
-            // A broken layer has one edit for all of its keys.
+            // Skip the hosts of a broken layer, which get one edit for all of its keys from `add_broken_layers`.
             let first_host = same_files[0];
             if old.failure(first_host).is_some() || new.failure(first_host).is_some() {
                 continue;

@@ -64,7 +64,7 @@ impl Fleet {
         for key in keys {
             let old = merges.ask(sites.old, key);
             let new = merges.ask(sites.new, key);
-            // A broken layer has one edit for all of its keys.
+            // Skip the keys of a broken layer, which has got one edit for all of them above.
             if old.failure(hosts.old).is_some() || new.failure(hosts.new).is_some() {
                 continue;
             }

@@ -234,7 +234,7 @@ impl<'t> TreeChanges<'t> {
             return true;
         }
         self.close_unread(path, Evidence::Unread, ledger);
-        // Another environment has levels of its own, which may name the file.
+        // Another environment has levels of its own, which may name the file. So only other files are marked as foreign.
         if !side.is_in_other_environment(path) {
             ledger.mark_foreign(path);
         }
@@ -251,7 +251,7 @@ impl<'t> TreeChanges<'t> {
     ) {
         self.readers = None;
         if gap == gaps::VARIABLE {
-            // A catalog may know the variables of the level.
+            // A catalog may know the variables of the level, so leave the file to the catalogs.
             self.add_pending(side, path, gap);
         } else {
             ledger.leave_open(path, gap);

@@ -58,7 +58,7 @@ impl Doubts<'_> {
             return Some("any change would invalidate the checksum of sops".to_owned());
         }
         if rule == Rule::DuplicateKey {
-            // No reader gets the first value.
+            // The fix removes the first of the duplicates, which no reader gets. So unseen readers and hosts do not matter.
             return None;
         }
         if !self.of_files.contains_key(&file) {
@@ -77,6 +77,7 @@ impl Doubts<'_> {
 
     /// Finds a value that cannot be decrypted. Hiera interpolates the plaintext, so such a value can look up any key.
     fn encrypted_token(&self) -> Option<String> {
+        // Only a run that applies the fixes has tried to decrypt the values.
         if !self.settings.is_fixing {
             return None;
         }
@@ -226,7 +227,7 @@ fn names_one_file_in_own_directory(level: &Level) -> bool {
 fn unseen_host(site: &Site, file: FileId, key: &str) -> Option<String> {
     let hierarchy = &site.hierarchy;
     if !site.hosts.have_facts() {
-        // Such a finding was made for any host.
+        // Without facts, the finding already holds for any host, so none can be left out.
         return None;
     }
     let is_unread = |file: &&DataFile| !file.is_read && !file.layer.is_module();

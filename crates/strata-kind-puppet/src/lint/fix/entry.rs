@@ -21,7 +21,7 @@ pub(crate) fn rename(file: &DataFile, entry: &Entry, name: &str) -> Option<Fix> 
         return None;
     }
     let key = own_key(file, entry)?;
-    // The quotes stay.
+    // If the key is in quotes, replace only the text between them.
     let quote = usize::from(file.text.text()[key.clone()].starts_with(['"', '\'']));
     let span = file.text.span(key.start + quote..key.end - quote);
     Some(Fix {

@@ -43,7 +43,7 @@ pub fn changes(site: &Site, findings: &[Diagnostic]) -> Vec<Change> {
     });
     let round =
         |all| steps::changes(site.tree.files(), all, |_, tried, new| is_intended(tried, new));
-    // A rename changes what hosts get, so removals must be judged again after it.
+    // A rename changes what hosts get. So if there is one, the removals wait until the next run has judged them again.
     let changed = round(&renames);
     if changed.is_empty() { round(&removals) } else { changed }
 }

@@ -47,7 +47,7 @@ enum Remedy {
 struct Checker<'s> {
     site: &'s Site,
     settings: &'s Settings,
-    /// These two search all files, so they are made on first use.
+    /// This and `classes_in_data` search all files, so they are made on first use.
     references: OnceCell<References<'s>>,
     classes_in_data: OnceCell<BTreeSet<String>>,
     unknown_modules: BTreeMap<&'s str, Written<'s>>,
@@ -162,7 +162,7 @@ impl<'s> Checker<'s> {
                 files.push(file);
             }
         }
-        // Their own findings are out of focus.
+        // The findings in these files are out of focus, so they go into a report that is dropped.
         let keys = without_parameter(site, files.into_iter(), &mut Report::default());
         for (key, written) in &keys {
             if is_wanted(key) {
@@ -191,7 +191,7 @@ impl<'s> Checker<'s> {
     /// Returns the module that a key seems to be for, if that is not in the module path.
     fn unknown_module_of(&self, key: &'s str) -> Option<&'s str> {
         let code = &self.site.code;
-        // Some modules read a plain key with their own name.
+        // A key without `::` may be the name of a module too, because some modules read a plain key with their own name.
         let name = namespace(key).unwrap_or(key);
         // A prefix that is read by name, or may be, is only a way to group keys.
         let is_group = code.calls.read_in(name)

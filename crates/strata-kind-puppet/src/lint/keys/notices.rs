@@ -19,7 +19,7 @@ pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
     }
     for file in &site.code.files {
         let Some((first, others)) = file.errors.split_first() else { continue };
-        // The user cannot correct other people's code.
+        // The user cannot correct other people's code, so an error there is only a notice.
         if file.place.is_external {
             report.notices.push(notice(first));
         } else {

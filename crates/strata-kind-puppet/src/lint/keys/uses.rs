@@ -17,7 +17,7 @@ pub(super) struct References<'s> {
     /// The root keys that tokens look up.
     keys: HashSet<&'s str>,
     namespaces: HashSet<&'s str>,
-    /// The values that are strings, and so may name a key. Each has whether a module that is not installed gets it.
+    /// The values that are strings, and so may name a key. The flag says whether the string is set for a module that is not installed.
     pub values: HashMap<&'s str, bool>,
     /// The keys that a misspelled token probably means.
     pub meant: HashSet<String>,
@@ -28,7 +28,7 @@ pub(super) struct References<'s> {
 impl<'s> References<'s> {
     pub(super) fn new(site: &'s Site) -> Self {
         let mut all = Self::default();
-        // A file with a wrong name needs its keys again once it is renamed.
+        // Tokens count even in a file that no level names. Once its name is corrected, it needs the keys that they look up.
         for (_, text) in &site.unnamed_files().texts {
             let tokens = text.split("%{").skip(1).filter_map(|rest| rest.split('}').next());
             all.words.extend(tokens.flat_map(words));

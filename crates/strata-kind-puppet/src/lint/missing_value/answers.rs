@@ -171,7 +171,7 @@ impl strata_puppet::Host for Run<'_, '_> {
             return Some(unknown(&reference));
         }
         let host = &site.hosts[self.witness.host];
-        // A variable that no fact has may still come from a node classifier.
+        // A variable that no fact has may still come from a node classifier, so it is unknown rather than undefined.
         let value = host
             .lookup(&reference)
             .filter(|value| host.knows(&reference) && !value.contains_marks());

@@ -118,7 +118,7 @@ impl Walk<'_> {
                 }
             }
         }
-        // A file whose readers are unknown gives its value to some host.
+        // A file whose readers are unknown gives its value to some host, so run the body again with each such value.
         for (key, merge) in lookups {
             let values = self.answers.values(&key, merge);
             for (value, _) in values.groups.iter().filter(|(_, hosts)| *hosts == [SOME_HOST]) {

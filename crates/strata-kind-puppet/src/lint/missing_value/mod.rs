@@ -42,7 +42,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         Focus::Site => site.code.classes("").collect(),
         Focus::File(_) => classes_named_in(site, focus),
     };
-    // If only test data has a value, the server probably has a private one.
+    // A key that only test data sets probably has a private value on the server, so it does not count as required.
     let elsewhere: HashSet<_> =
         site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
     calls::check(site, focus, report);
@@ -104,7 +104,7 @@ fn required<'s>(
         if site.code.may_hide_class(class) {
             continue;
         }
-        // Puppet requires a value even if the type is `Optional`.
+        // Only a default makes a parameter optional. Puppet requires a value even if the type is `Optional`.
         for parameter in found.parameters.iter().filter(|parameter| parameter.default.is_none()) {
             let name = format!("{class}::{}", parameter.name);
             let key = site.key(name.as_str().into());
@@ -164,6 +164,7 @@ impl Required<'_> {
         let inputs = Inputs { sources, ..Inputs::default() };
         let cohorts = site.cohorts(&self.key, &inputs, []);
         let without = &cohorts.iter().find(|cohort| cohort.chain.is_empty())?.hosts;
+        // `without` has only known hosts, so `SOME_HOST` lacks the key only if no file has it.
         let lacks =
             |host: &HostId| self.key.values.is_empty() || without.binary_search(host).is_ok();
         let affected = causes.iter().filter(|cause| cause.hosts.iter().any(lacks));

@@ -35,7 +35,7 @@ fn changes_resources(code: &str, ty: &str) -> bool {
         if name != "Resource" && !name.eq_ignore_ascii_case(ty) {
             return false;
         }
-        // A title may have brackets of its own.
+        // For an override such as `Web::Site['a'] {`, search the whole line, because the title may have brackets of its own.
         let line = after.lines().next().unwrap_or_default();
         after.trim_start().starts_with(['{', '<']) || line.contains("] {") || line.contains("]{")
     })

@@ -51,6 +51,7 @@ struct Search<'a> {
     suspects: Vec<Suspect>,
 }
 
+/// With `has_secrets`, a level may decrypt the file, so no finding quotes one of its scalars.
 pub(super) fn check(site: &Site, file: &DataFile, has_secrets: bool) -> Vec<Diagnostic> {
     let has_secrets = has_secrets || is_suspect_file(file);
     let mut surprises = Vec::new();

@@ -13,7 +13,7 @@ use crate::catalog::HostCatalog;
 /// What a cause, such as a missing legacy fact, does to one host. The worst comes first.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Effect {
-    /// It holds the error, unless the message of the cause says it already.
+    /// The host fails with this error. It is `None` if the message of the cause already has the error.
     Fails(Option<String>),
     MayFail,
     /// Such as `lose Package[a], and change File[/b]`.
@@ -35,6 +35,7 @@ impl Effect {
         let mut may_fail = !new.possible_errors.iter().all(is_old);
         for hazard in new.hazards.iter().filter(|hazard| !old.hazards.contains(hazard)) {
             match hazard {
+                // The flag says whether the code with the error is certain to run.
                 Hazard::Strict(error, true) => return Self::Fails(Some(error.message.clone())),
                 Hazard::Strict(..) => may_fail = true,
                 _ => {}

@@ -59,7 +59,7 @@ pub(super) struct Impact {
 struct HostPreview {
     has_catalog_today: bool,
     impacts: Vec<Impact>,
-    /// The places with a cause that only older versions of Puppet run.
+    /// The uses of legacy facts and removed functions in branches that only older versions of Puppet run. They are not reported.
     outgrown: Vec<Span>,
     missing_modules: Vec<String>,
     assumptions: BTreeSet<Assumption>,
@@ -205,7 +205,7 @@ impl Trial<'_> {
                 _ if is_needed && !self.in_tokens.contains(fact) => {
                     Effect::Fails(Some(format!("unknown variable `{fact}`")))
                 }
-                // Only Puppet 8 refuses a token without its fact, so it is the better judge if it gets that far.
+                // Only Puppet 8 refuses a token without its fact. So let it judge, unless it fails even with all facts.
                 Ok(strict) if error.is_none() => {
                     Effect::between(&strict.catalog, &new.quick_preview(host, withheld))
                 }
@@ -272,7 +272,7 @@ fn of_present_error(error: &Diagnostic) -> Impact {
 fn of_error(error: &Diagnostic, effect: Effect) -> Impact {
     let cause =
         Cause::Other(format!("Puppet 8 refuses this: {}", error.message), error.hint.clone());
-    // Such an excerpt could show a secret.
+    // An error that hides its source gets no place, because the excerpt could show a secret.
     let places = if error.hide_source { Vec::new() } else { vec![location(error)] };
     Impact { cause, places, effect }
 }
@@ -297,7 +297,6 @@ fn listings_in(catalog: &Catalog) -> Vec<Span> {
     places.collect()
 }
 
-/// Locates the code that reads a legacy fact.
 fn places_of(catalog: &Catalog, fact: Key) -> Vec<Span> {
     let places = catalog.hazards.iter().filter_map(|hazard| match hazard {
         Hazard::LegacyFact(name, place) if *name == fact => Some(*place),

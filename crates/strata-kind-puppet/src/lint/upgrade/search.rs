@@ -194,7 +194,7 @@ fn is_fact(
         let scope = &symbols.scopes[at];
         has_outer_variables |= scope.kind == ScopeKind::Template || scope.parent.is_some();
     }
-    // A template sees the variables of its caller, and a class those of its parent.
+    // A template sees the variables of its caller, and a class those of its parent. So there, the module must not set the name at all.
     !has_outer_variables || !is_set_in_module(site, file, name)
 }
 

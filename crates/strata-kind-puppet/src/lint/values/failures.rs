@@ -12,7 +12,7 @@ use strata_value::{Key, Origin};
 
 use super::Trial;
 
-/// These are reported where they are written, whether or not a host gets them.
+/// Errors of these kinds are reported where they are written, whether or not a host gets them. So a trial skips them.
 const REPORTED_ELSEWHERE: [Kind; 4] =
     [Kind::Data, Kind::LookupOptions, Kind::MergeOptions, Kind::UndefinedVariable];
 
@@ -67,7 +67,7 @@ impl Trial<'_> {
                 let finding = Rule::TypeMismatch.adopt(error).at(at, "");
                 Some(finding.hint("change the value, or its `convert_to`"))
             }
-            // The path of a variable leads nowhere, which is up to `undefined-fact`.
+            // `undefined-fact` already reports a variable whose path leads nowhere.
             name if name == code(Kind::Dig) => None,
             // A malformed token has its own finding.
             _ if self.definitions().any(|written| !written.tokens.errors.is_empty()) => None,

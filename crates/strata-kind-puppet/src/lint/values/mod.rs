@@ -3,7 +3,7 @@
 //! A *cohort* is the hosts that read the same values of the key, and a *chain* is a list of such values, highest first.
 //! A [`Trial`] looks up one chain. It first leaves variables unknown, and fills in facts only if those could matter.
 //!
-//! If it is unknown whether a cohort reads some files, each of them is tried alone with the certain ones.
+//! A file is *certain* if the cohort surely reads it. Each uncertain file is tried alone with the certain ones.
 //! Without facts, a host may read `roles/web.yaml` or `roles/db.yaml`, and surely reads `common.yaml`. That
 //! makes three trials: web over common, db over common, and common alone.
 
@@ -36,7 +36,7 @@ struct Trial<'a> {
     chain: &'a [Link],
     strategy: &'a Strategy,
     required: Option<RequiredType<'a>>,
-    /// Whether no other file can contribute.
+    /// Whether the chain is all that its hosts read. If not, a type mismatch that another file could solve is not reported.
     is_complete: bool,
 }
 
@@ -44,7 +44,7 @@ struct Trial<'a> {
 #[derive(Clone, Copy)]
 struct RequiredType<'a> {
     ty: &'a Excerpt,
-    /// Whether a null selects a default.
+    /// Whether it is of a parameter with a default. Puppet uses the default instead of a null, so a null is no mismatch.
     takes_null: bool,
 }
 
@@ -68,7 +68,7 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
             let Some(strategy) = &cohort.strategy(Some(&chain)) else { continue };
             let trial = Trial { site, key, cohort, chain: &chain, strategy, required, is_complete };
             trial.run(&mut findings);
-            // The result of a call does not go to the parameter.
+            // Try the chain again for each `lookup()` call, with the call's own merge and type instead of the parameter's.
             for (merge, required) in &calls {
                 let strategy = merge.as_ref().unwrap_or(strategy);
                 Trial { strategy, required: *required, ..trial }.run(&mut findings);
@@ -159,13 +159,13 @@ fn chains(site: &Site, links: &[Link]) -> Vec<(Vec<Link>, bool)> {
 
 impl Trial<'_> {
     fn run(&self, findings: &mut Findings) {
-        // A finding can name its hosts only if they surely read exactly this chain.
+        // The chain is real if the cohort surely reads exactly these files. Only then can a finding name its hosts.
         let is_real = self.chain == self.cohort.chain
             && self.chain.iter().all(|link| self.site.is_certain(*link));
         let mut add =
             |found, hosts: &[HostId]| findings.add(found, if is_real { hosts } else { &[] });
         let (found, is_decided) = self.judge(None);
-        // In a merge, facts can also remove a finding: a token may expand to a knockout.
+        // Findings made without facts hold for every host, except in a merge: a token may expand to a knockout that removes one.
         let holds = found.is_empty() || matches!(self.strategy, Strategy::First);
         if (is_decided && holds) || !self.cohort.depends_on_facts() {
             add(found, &self.cohort.hosts);
@@ -177,7 +177,8 @@ impl Trial<'_> {
         }
     }
 
-    /// Returns the findings, and whether they are all there is, whatever the unknown variables are.
+    /// Looks up the chain with the facts of `host`. With `None`, all variables stay unknown.
+    /// Returns the findings, and whether the lookup is *decided*: no value of an unknown variable could add a finding.
     fn judge(&self, host: Option<HostId>) -> (Vec<Diagnostic>, bool) {
         let Resolution { outcome, references, trail, is_partial, decisions, .. } =
             self.cohort.resolve(self.chain, Some(self.strategy), host);
@@ -214,11 +215,12 @@ impl Trial<'_> {
         for finding in &mut found {
             finding.path.get_or_insert_with(|| self.key.into());
         }
+        // A lookup is partial if a token's key had an unknown result. With facts, that key may turn out to be missing or to fail.
         (found, is_decided && !is_partial)
     }
 
-    /// Whether some host reads all files of the chain. A file that a host only may read is there for
-    /// someone, but perhaps not for a host that reads the others.
+    /// Whether some host surely reads all files of the chain. An uncertain file is there for some host, but perhaps not for one with
+    /// this cohort's certain files. So those must all be *fixed*: read by every host, whatever its facts are.
     fn is_read_together(&self) -> bool {
         let certain = || self.chain.iter().filter(|link| self.site.is_certain(**link));
         certain().count() == self.chain.len()

@@ -20,7 +20,7 @@ impl Trial<'_> {
         let Some(super::RequiredType { ty, takes_null }) = self.required else {
             return (Vec::new(), true);
         };
-        // Null selects the parameter's default. It also marks keys that other files must set.
+        // A null is no mismatch if it selects the parameter's default, or if it may only mark a key that another file must set.
         if value.is_null() && (takes_null || !self.is_complete) {
             return (Vec::new(), true);
         }
@@ -58,7 +58,7 @@ impl Trial<'_> {
                 PathStep::Index(at) => {
                     let lists = parts.iter().filter_map(|part| part.as_seq());
                     parts = lists.flat_map(|list| list.iter()).collect();
-                    // A merge moves the elements.
+                    // A merge moves the elements, so an index is shown only if the key is not merged.
                     matches!(self.strategy, Strategy::First).then(|| at.to_string())
                 }
                 PathStep::Entry(key) | PathStep::Key(key) => {
@@ -96,7 +96,7 @@ impl Trial<'_> {
             Rule::TypeMismatch.finding(format!("`{subject}` expects {expected}, found {found}"));
         let written = self.written(origin);
         let mut finding = match written {
-            // A map has the origin of its first key.
+            // A map shares its origin with its first key, so `written` may lead to the key above the map. Use the origin itself.
             Some(_) if problem.is_incomplete || matches!(path.last(), Some(PathStep::Key(_))) => {
                 finding.at(span(origin), "")
             }
@@ -107,7 +107,7 @@ impl Trial<'_> {
         };
         let owner = self.definitions().find(|own| in_entry(own.entry, origin).is_some());
         let owner_key = owner.map(|own| span(own.entry.key_origin));
-        // A value comes before its key only if it is an anchor.
+        // A value comes before its key only if it is an anchor, which the key then uses through an alias.
         if let Some(key) = owner_key
             && key.start > span(origin).start
         {

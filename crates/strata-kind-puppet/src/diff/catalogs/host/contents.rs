@@ -72,7 +72,7 @@ impl HostPair<'_> {
         let fleets = self.comparison.fleets;
         let old = assemble(self.catalogs.old, fleets.old.tree(self.hosts.old), files.old);
         let new = assemble(self.catalogs.new, fleets.new.tree(self.hosts.new), files.new);
-        // A fragment that is left out on one side would look like a certain change.
+        // If the doubts differ, one side may leave out a fragment. That would look like a certain change, so add no edit.
         if old.doubts != new.doubts {
             return;
         }
@@ -83,7 +83,7 @@ impl HostPair<'_> {
         };
         let mut fragments = HashSet::new();
         for fragment in old.fragments.iter().chain(&new.fragments) {
-            // An exported fragment matters to other hosts too.
+            // An exported fragment matters to other hosts too, so its own change is not marked as repeated.
             if !fragment.is_exported {
                 fragments.insert(fragment.reference());
                 fragments.insert(format!("Concat::Fragment[{}]", forms::bare(&fragment.title)));

@@ -37,7 +37,7 @@ impl HostPair<'_> {
         self.add_unseen_reads();
         self.add_reordered_nodes();
         self.add_changed_variables();
-        // A value that needs a type for the first time is usually new itself. The host then has a change already.
+        // A value that needs a type for the first time is usually new itself, and shows as a change. So doubt it only if there is none.
         if self.changes.is_empty() {
             self.add_type_doubts(new.newly_typed(old));
         }

@@ -127,7 +127,7 @@ impl HostPair<'_> {
         let Some(key) = edit.parameter_key() else { return Effect::Direct };
         let missing_modules = &self.catalogs.new.catalog.missing_modules;
         if missing_modules.iter().any(|module| key.split("::").next() == Some(module)) {
-            // The class stands for its unseen resources.
+            // The class is in a missing module, so its parameter stands for the resources that the catalog lacks.
             return Effect::Direct;
         }
         let has_unseen_reader = self.layout(DiffSide::New).own_module.is_some()

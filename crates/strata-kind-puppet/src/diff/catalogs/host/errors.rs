@@ -80,6 +80,7 @@ pub(super) fn has_new_tolerated_error(catalogs: OldAndNew<&HostCatalog>) -> bool
 
 /// Whether a tolerated error only names code that the repository neither has nor lists. The server may have it.
 pub(crate) fn is_of_unlisted_code(error: &Diagnostic, catalog: &Catalog) -> bool {
+    // Any other kind of error would have ended its statement.
     if !catalog.has_failed_statement {
         return true;
     }
@@ -111,7 +112,7 @@ impl HostPair<'_> {
         if trend == ErrorTrend::Starts && self.may_have_been_hidden(error) {
             return None;
         }
-        // Any host fails that has a class with a syntax error.
+        // A syntax error fails every host that has the class. So it is certain, unless the host's classes are only assumed.
         let has_known_classes = !self.catalogs.new.assumptions.contains(&Assumption::Classes);
         if trend == ErrorTrend::Starts && is_syntax_error(error) && has_known_classes {
             return Some(OldAndNew { old: None, new: Some(error.clone().into()) });
@@ -155,7 +156,7 @@ impl HostPair<'_> {
         }
         let old_errors = fleets.old.check_run(self.hosts.old, old).errors;
         errors.retain(|error| !is_among(error, &old_errors));
-        // A guessed catalog may lack defaults, such as the `path` of `exec`.
+        // A guessed catalog may lack defaults, such as the `path` of `exec`. So its refusals are only doubts.
         let is_guessed = new.assumptions.contains(&Assumption::Classes)
             || new.assumptions.contains(&Assumption::NoErrors)
             || (self.comparison.has_typical_hosts() && self.comparison.samples.is_none());
@@ -224,7 +225,7 @@ impl HostPair<'_> {
                 let doubt = ErrorTrend::Starts.doubt(error);
                 let doubt = format!("{doubt}, unless code that Strata cannot see declares it");
                 let at = self.locate(DiffSide::New, span_of(error));
-                // A failed lookup may have kept the old side from getting that far.
+                // A failed lookup may have kept the old side from getting that far. The error may then be old, and is no risk.
                 let risk =
                     if self.catalogs.old.has_failed_lookup { Risk::None } else { Risk::MayFail };
                 self.push_doubt(doubt, self.causes.only_key(), at).doubt_details.risk = risk;
@@ -263,7 +264,6 @@ impl HostPair<'_> {
         change
     }
 
-    /// Adds a doubt for an error, and returns its change.
     fn add_error(&mut self, trend: ErrorTrend, error: &Diagnostic) -> &mut Change {
         let at = self.locate(trend.side(), span_of(error));
         let change = self.push_doubt(trend.doubt(error), self.causes.only_key(), at);

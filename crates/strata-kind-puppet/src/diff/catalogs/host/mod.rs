@@ -86,7 +86,7 @@ impl<'p> HostPair<'p> {
         let diff = Self::compare_results(comparison, hosts, results, changed_keys, detail);
 
         // Keep the explained catalogs, because they are slow to compile and may be needed again.
-        // If one side lacks the host, its catalog is only an empty stand-in.
+        // Skip a host that one side lacks, because its catalog there is only an empty stand-in.
         let are_explained = explains && comparison.listed.only_side(hosts.new).is_none();
         if are_explained && !diff.changes.is_empty() {
             if let Some(Ok(catalog)) = old {
@@ -215,7 +215,7 @@ impl<'p> HostPair<'p> {
             }
             compared.assumptions = assumptions_of(catalogs);
             compared.unsettled_definitions = unsettled_definitions(catalogs);
-            // For typical hosts, a missing module is suspected only if nothing else reads the key.
+            // For typical hosts, `typical::keys` checks the missing modules later, and only if no other code reads the key.
             missing_modules = &[];
         }
         let other_keys =
@@ -224,7 +224,6 @@ impl<'p> HostPair<'p> {
         HostDiff { outcome: HostOutcome::Compared(compared), changes }
     }
 
-    /// Returns the resources of both catalogs.
     fn resources(&self) -> OldAndNew<&'p [Resource]> {
         self.catalogs.map(|host| host.catalog.resources.as_slice())
     }
@@ -240,7 +239,6 @@ impl<'p> HostPair<'p> {
         SideLocation { side, location: Location::at(span.start, &self.catalogs[side].sources) }
     }
 
-    /// Adds a change of a resource.
     fn push(&mut self, resource: &Resource, edit: Edit, cause: Option<&str>, at: SideLocation) {
         self.note_export(resource);
         self.changes.push(catalog_change(edit, cause, at));

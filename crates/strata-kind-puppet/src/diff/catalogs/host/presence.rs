@@ -89,7 +89,7 @@ impl HostPair<'_> {
             self.catalogs[side.other()].catalog.tolerated_errors.iter().any(is_syntax_error);
         // A new pattern may be meant to match the host.
         let has_other_pattern = other_labels.difference(own_labels).any(|label| is_pattern(label));
-        // Without any definition, the manifest has probably moved.
+        // If the new side has no node definition at all, the manifest has probably moved, and the host is not retired.
         let new_code = samples.new.site_of(self.hosts.new).code.environment();
         if is_broken || has_other_pattern || new_code.nodes().next().is_none() {
             return None;
@@ -124,7 +124,6 @@ fn is_among(name: &str, labels: &HashSet<String>) -> bool {
     labels.contains(without_environment) || labels.contains(first_part)
 }
 
-/// Lists the names of the classes that the node definition declares.
 fn classes_of_node(catalog: &Catalog) -> Vec<Value> {
     let mut names = Vec::new();
     for resource in &catalog.resources {

@@ -67,7 +67,7 @@ impl HostPair<'_> {
             let first_change = self.changes.len();
             self.add_attributes(pair);
             self.add_move(pair);
-            // A class or a defined type only passes its `source` on.
+            // Skip a class or a defined type, which only passes its `source` on to a resource that is compared itself.
             if served_files_may_differ && resource.ty != "Class" && !containers.contains(&position)
             {
                 self.add_served_files(pair);
@@ -109,7 +109,7 @@ impl HostPair<'_> {
         };
         let mut doubt = resource.condition.as_ref().map(reason_of);
         if forms::is_opaque(&resource.title) {
-            // The other side has it too, if only the inputs of its title have changed.
+            // An opaque title with other inputs may still name the same resource. So it may change, rather than come or go.
             kind = Kind::Changed;
             doubt = Some(reason_of(&resource.title));
         }

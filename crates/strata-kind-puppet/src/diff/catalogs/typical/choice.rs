@@ -92,7 +92,7 @@ impl TypicalComparison<'_> {
             && !self.files.code_may_differ
             && self.have_one_role(hosts)
         {
-            // The data of a single role has changed.
+            // The data of a single role has changed, so all of its samples are evaluated without a budget.
             evaluate(hosts);
             return LeftOut::default();
         }

@@ -45,7 +45,7 @@ impl TypicalComparison<'_> {
     fn has_only_named_files(&self) -> bool {
         let files = self.files;
         for code in &self.changed_code {
-            // A template or a function in Ruby may be called by other Ruby, or by Hiera.
+            // A template or a function in Ruby may be called by other Ruby, or by Hiera. So some manifest must name it.
             let may_have_unseen_user =
                 !is_manifest(code.identity) && !code.identity.contains("/files/");
             let uses = self.uses(code.part);
@@ -86,7 +86,7 @@ impl TypicalComparison<'_> {
         changed_keys: &ChangedKeys<'_>,
     ) -> Vec<HostId> {
         let mut readers = hosts.to_vec();
-        // Only a catalog tells which hosts get a key from a level in Ruby.
+        // Only a catalog tells which hosts get a key from a level in Ruby, so with such a level all hosts count.
         let has_level_in_ruby = self.fleets.new.sites().any(Site::has_level_in_ruby);
         if !has_level_in_ruby && key != "lookup_options" {
             readers.retain(|host| changed_keys.of(*host).contains(key));

@@ -101,7 +101,7 @@ impl TypicalComparison<'_> {
                     continue;
                 }
                 Arc::make_mut(&mut compared.idle_keys).remove(&key);
-                // A sample without a name overlaps with the samples of the roles, which show the effect.
+                // Only a named sample gets a doubt. Any other overlaps with the samples of the roles, which show the effect.
                 if host.is_named() {
                     add_doubt(tally, *id, &key, "the effect depends on the role, which is unknown");
                 }

@@ -177,6 +177,7 @@ impl ChangedCode<'_> {
             let is_between_passages = passage.is_none() && !passages.is_empty();
             let is_comment = is_manifest && line_at(text, offset).trim_start().starts_with('#');
             let only_fails = passage.is_some_and(|passage| passage.only_fails);
+            // No host that compiles can reach such a line, so it must not be reported as unreached.
             if is_between_passages || is_comment || only_fails {
                 continue;
             }

@@ -79,7 +79,6 @@ struct Branch {
     has_domain: bool,
 }
 
-/// A changed root key.
 #[derive(Default)]
 struct ChangedKey {
     /// A manifest with one of these words is near the key.
@@ -180,11 +179,11 @@ impl TypicalComparison<'_> {
             let has_unreached_line = manifest
                 .changed
                 .is_some_and(|file| self.changed_code[file].first_unreached().is_some());
-            // No sample has read the key if the branch itself declares the class that reads it.
+            // Prefer the samples that have read the key. There are none if the branch itself declares the class that reads it.
             let visitors = if with_key.is_empty() { all } else { with_key };
             let mut samples: Vec<_> = visitors.iter().copied().collect();
             samples.retain(|id| has_unreached_line || manifest.hosts.contains(id));
-            // A made-up name is easier to replace than a real one.
+            // Samples with made-up names come first, because such a name is easier to replace than a real one.
             samples.sort_by_key(|id| fleet.typical_hosts[*id as usize].is_named());
             let Some(&first) = samples.first() else { continue };
             let Ok(pattern) = Pattern::new(&branch.pattern) else { continue };
@@ -257,7 +256,7 @@ fn changed_keys<'d>(
             key.hosts.extend(&group.hosts);
             for change in run {
                 let members: Vec<_> = change.edit.path.split('.').skip(1).collect();
-                // The last of several members is a field, such as `port`, and many manifests name those.
+                // Skip the last of several members. It is a field, such as `port`, and many manifests name those.
                 let choices = members.len().saturating_sub(1).max(1);
                 for member in members.into_iter().take(choices) {
                     key.add_choice(member);
@@ -329,7 +328,7 @@ fn patterns_of(operand: &NameOperand, catalog: &Catalog) -> Vec<String> {
     let Some(mut value) = resource.and_then(|resource| resource.parameters.get(name)) else {
         return Vec::new();
     };
-    // All hosts in a list take the same branch.
+    // All hosts in a list take the same branch, so the first one is enough.
     if let Some(first) = value.as_seq().and_then(|list| list.first()) {
         value = first;
     }

@@ -44,7 +44,7 @@ impl TypicalComparison<'_> {
         let uses_keys = |host: &HostId| users.contains_key(host);
         let mut readers = self.readers_of_data(part, name);
         if readers.is_empty() {
-            // A custom function may find a file that no path names.
+            // The file has no certain reader, but a custom function may find it. So each host whose code uses the keys is near.
             return self.fleets.new.parts[part].ids.iter().copied().filter(uses_keys).collect();
         }
         if readers.iter().any(uses_keys) {
@@ -69,7 +69,7 @@ impl TypicalComparison<'_> {
         let distances = self.uses(part).leading_to(names.into_iter());
         let mut hosts = BTreeMap::new();
         for id in self.hosts_with_class_in_data(part, &distances) {
-            // A host with a node definition of its own has its classes there.
+            // A host with a node definition of its own has its classes there, so a name in its data is no hint.
             if fleet.typical_hosts[id as usize].node.is_none() {
                 // A name in the data is a weak hint, so these hosts come last.
                 hosts.insert(id, usize::MAX);

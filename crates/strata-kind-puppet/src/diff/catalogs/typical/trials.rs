@@ -92,7 +92,7 @@ impl TypicalComparison<'_> {
             };
             let mut changes = parallel::map_deep(&hosts, compare).concat();
             if trial.is_renamed && changes.iter().any(is_failure) {
-                // The other changes mostly follow from the error.
+                // Report only the errors, because the other changes mostly follow from them.
                 self.add_errors(&trial, changes, found);
                 continue;
             }
@@ -128,7 +128,6 @@ impl TypicalComparison<'_> {
         }
     }
 
-    /// Counts the lines that are not reached in the files of a trial.
     fn count_unreached(&self, trial: &Trial) -> usize {
         trial.files.iter().map(|file| self.changed_code[*file].unreached().count()).sum()
     }
@@ -185,7 +184,7 @@ impl TypicalComparison<'_> {
                 text.push_str(file.text());
             }
         }
-        // An `else` needs some system that the code does not name.
+        // If the code names systems, add two common ones, because an `else` needs a system that the code does not name.
         if !System::named_in(&text).is_empty() {
             text += " Debian RedHat";
         }

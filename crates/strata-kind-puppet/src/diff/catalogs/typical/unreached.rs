@@ -42,7 +42,7 @@ impl TypicalComparison<'_> {
             WrittenFiles::new(self.files).changed_lines(code.identity, code.shown, &is_unreached);
         let owner = quoted(code.owner_of(first_line));
         let way = self.describe_way_to(code, first_line);
-        // A skipped sample may well reach the lines.
+        // A skipped sample may well reach the lines. They are then shown as plain text, not as unreached.
         let kind = if self.has_skipped.load(Relaxed) {
             RemainderKind::Text
         } else {
