@@ -20,7 +20,7 @@ pub struct Builder {
     code: Mutex<Vec<LazyCode>>,
     /// The parsed Puppet files, in one cache for each source map.
     parsed: Mutex<Vec<Arc<ParsedFiles>>>,
-    /// Without it, fleets compare encrypted strings as they are written.
+    /// Decrypts the values of keys in fleets. With `None`, fleets compare encrypted strings as they are written.
     decrypt: Option<Arc<dyn Decrypt>>,
 }
 
@@ -39,7 +39,7 @@ impl Builder {
     /// See [`Site::new`].
     pub fn site(&self, tree: Tree, facts: &[Facts]) -> Site {
         let code = self.code_of(&tree);
-        // `lint` always needs the code. Here its files are read in parallel, unlike within a rule.
+        // `lint` always needs the code. Read it now, on all cores: a first use inside a rule would have only one.
         code.read();
         let facts = Vec::from_iter(facts);
         Site::index(tree.in_checkout(), &facts, code, Assume::OnlyProven, Reach::AllFiles, None)
@@ -48,7 +48,7 @@ impl Builder {
     /// See [`Fleet::new`].
     pub fn fleet(&self, tree: Tree, hosts: &Arc<[Facts]>) -> Fleet {
         let ids = (0..hosts.len() as HostId).collect();
-        // A site without hosts would get one whose variables are unknown.
+        // A site without hosts would get one whose variables are unknown, so an empty fleet has no site.
         let parts = if hosts.is_empty() { Vec::new() } else { vec![(tree, ids)] };
         self.fleet_of_parts(hosts, parts, Reach::AllFiles)
     }
@@ -63,7 +63,7 @@ impl Builder {
     /// It leaves out the libraries that the catalog does not use, so it cannot answer for other keys.
     /// To learn which those are, it first compiles a *trial*: the catalog with an index of no module.
     pub fn fleet_for_catalog(&self, tree: Tree, host: Facts) -> Fleet {
-        // The values of a sample depend on the index, so it needs the data of all modules.
+        // A sample's lookups ask the index which other files may change them, so the index needs the data of all modules.
         if host.is_sample() {
             return self.fleet_of_one(tree, host);
         }
@@ -111,7 +111,7 @@ impl Builder {
     /// Returns a builder for the next version of the code. It keeps each parsed file whose path has not changed.
     #[must_use]
     pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
-        // Code can load a data file, and a builder is not told about the edits of those.
+        // Code can load a data file, and a builder is not told about the edits of those. So it keeps no data file.
         self.keeping(|path, _| !is_data(path) && !has_changed(path))
     }
 

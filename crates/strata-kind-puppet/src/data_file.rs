@@ -29,7 +29,7 @@ pub struct DataFile {
     pub reader: Option<Reader>,
     /// Whether the file is empty or a map, or lookups at least treat it as empty.
     is_parsed: bool,
-    /// Made on first use, since only files with findings need it.
+    /// The locations of keys and comments. Made on first use, since only files with findings need it.
     outline: Arc<OnceLock<Outline>>,
     /// The top-level keys. Empty unless the document is a map.
     pub map: Map,

@@ -63,7 +63,7 @@ pub(crate) struct Host {
     scope: Option<MapScope>,
     has_certificate: bool,
     has_environment: bool,
-    /// The code that may set variables. `None` with [`Assume::Complete`].
+    /// The code that may set variables. `None` with [`Assume::Complete`], which takes a missing variable as undefined.
     code: Option<LazyCode>,
 }
 
@@ -119,7 +119,6 @@ impl Hosts {
         self[0].scope.is_some()
     }
 
-    /// Whether every host is known to lack a variable.
     pub(crate) fn all_lack(&self, variable: &str) -> bool {
         self.iter().all(|host| host.lacks(variable))
     }
@@ -226,7 +225,7 @@ impl Host {
     /// Whether a token reads the same for both hosts. An undefined one can fail for only one of them.
     pub(crate) fn agrees_with(&self, other: &Self, reference: &str) -> bool {
         match (self.lookup(reference), other.lookup(reference)) {
-            // Each host that fits has the same value on both sides.
+            // Both are samples that leave the variable open. Each real host that fits them has one value for it on both sides.
             (None, None) if self.leaves_open(reference) && other.leaves_open(reference) => true,
             (None, None) => {
                 self.can_read(reference)
@@ -283,7 +282,7 @@ impl Host {
             ("environment", _) | ("server_facts", Some("environment")) => {
                 return self.has_environment;
             }
-            // These parts cannot be derived from the name.
+            // These parts of `trusted` do not follow from the host's name, so only its certificate proves them.
             ("trusted", None | Some("extensions" | "authenticated")) => {
                 return self.has_certificate;
             }

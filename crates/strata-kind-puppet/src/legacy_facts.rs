@@ -89,7 +89,7 @@ fn related_fact(legacy: &str) -> Option<&'static str> {
     })
 }
 
-/// Says what to write instead.
+/// Says what to write instead of a legacy fact. Returns `None` for any other fact.
 pub(crate) fn advice(legacy: &str) -> Option<String> {
     let in_code = |path: &str| format!("$facts['{}']", path.replace('.', "']['"));
     Some(match equal_fact(legacy) {

@@ -63,6 +63,6 @@ pub use site::{Answer, Site};
 /// Reads the type aliases in a tree's module path, without its data. Broken files define none.
 pub fn type_aliases(tree: &strata_hiera::Tree) -> strata_hiera::types::Aliases {
     let code = code::Code::read(&code::LazyCode::of(tree), |text| text.contains("type"));
-    // Only code that was edited shares them.
+    // Only code after an edit shares its aliases with another version, so this `Arc` has one owner.
     std::sync::Arc::into_inner(code.aliases).expect("fresh code has its own aliases")
 }

@@ -63,7 +63,7 @@ impl Site {
         Builder::default().site(tree, facts)
     }
 
-    /// Resolves the levels for all hosts, and reads the files within `reach`, of all modules or of some.
+    /// Resolves the levels for all hosts, and reads the files within `reach`. `modules` names the modules to read, or is `None` for all.
     pub(crate) fn index(
         tree: Tree,
         facts: &[&Facts],
@@ -171,7 +171,7 @@ impl Site {
             unseen_in_data: OnceLock::new(),
             absent_places: OnceLock::new(),
         };
-        // Invalid `lookup_options` fail every lookup of a host. `lint` has its own rule for them.
+        // Invalid `lookup_options` fail every lookup of a host. Only fleets record that here, because `lint` has its own rule for it.
         if site.hosts.assume == Assume::Complete {
             site.hierarchy.failures.extend(question::failures_of_options(&site));
         }

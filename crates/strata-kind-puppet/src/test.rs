@@ -51,7 +51,7 @@ impl TestedCatalog for TestedHost<'_> {
                 may_be_more: self.may_lack(ty) || self.has_opaque_title(ty),
             };
         }
-        // A catalog has each name once.
+        // A catalog has each name once, so there may be more only if none was found.
         let list = self.found(|resource| resource.is_named(name.as_str()));
         FoundResources {
             may_be_more: list.is_empty() && self.catalog.catalog.may_have(name.as_str()),
@@ -66,7 +66,7 @@ impl TestedCatalog for TestedHost<'_> {
         }
     }
 
-    /// A module that is not installed may have any type, so only a near miss counts.
+    /// Returns the known types if `ty` is a misspelling of one. A missing module may have any type, so only a near miss counts.
     fn types_instead_of(&self, ty: &str) -> Option<Vec<&'static str>> {
         let declared = self.catalog.catalog.resources.iter().map(|resource| resource.ty);
         let known: Vec<_> =

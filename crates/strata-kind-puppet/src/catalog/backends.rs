@@ -107,7 +107,7 @@ impl Interpreter for LookupInterpreter {
             BackendReply::Found(value) if forms::is_opaque(&value) => {
                 Reply::Unknown(opaque::reason(&value))
             }
-            // As with eyaml, a lookup prints such a secret, and an explanation does not.
+            // Mark each secret as if eyaml had decrypted it: a lookup then prints it, and an explanation does not.
             BackendReply::Found(value) => Reply::Found(value.map_leaves(|leaf| {
                 leaf.marks().contains(SECRET).then(|| leaf.reveal(SECRET).marked(DECRYPTED))
             })),

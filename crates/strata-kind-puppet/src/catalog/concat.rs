@@ -163,7 +163,7 @@ fn rank(fragment: &Resource, file: &Resource, is_numeric: bool) -> Result<Vec<Ra
     if forms::is_opaque(name) {
         return Err(reason_of(name));
     }
-    // The type joins both and splits them again, so underscores in an order move the boundary.
+    // `concat_file` joins the order and the name and splits them again, so underscores in an order move the boundary.
     let both = format!("{}___{}", setting(fragment, "order", "10")?, forms::bare(&name.unmark().0));
     let rank = |text: &str| match text.parse() {
         Ok(number) if is_numeric && !text.starts_with('+') => Rank::Number(number),
@@ -172,7 +172,7 @@ fn rank(fragment: &Resource, file: &Resource, is_numeric: bool) -> Result<Vec<Ra
     Ok(both.splitn(2, if is_numeric { "___" } else { "__" }).map(rank).collect())
 }
 
-/// Ruby cannot compare a number with a string.
+/// Whether Ruby can sort two ranks. It fails if their first differing parts are a number and a string.
 fn are_comparable(first: &[Rank], second: &[Rank]) -> bool {
     let deciding = first.iter().zip(second).find(|(a, b)| a != b);
     deciding.is_none_or(|(a, b)| std::mem::discriminant(a) == std::mem::discriminant(b))

@@ -58,7 +58,7 @@ pub(super) struct HostData<'d> {
     /// `None` while the index is being built.
     indexed: Option<Indexed<'d>>,
     session: Session,
-    /// For the searches that skip unknown levels.
+    /// The session of `search_known_levels`, which skips the unknown levels.
     skipping_session: Session,
     /// The root keys that were found.
     pub found_keys: Vec<Key>,
@@ -116,7 +116,7 @@ impl Data {
     pub(crate) fn new(tree: &Tree) -> Self {
         let mut tree = tree.twin().with_decrypt(Arc::new(Ciphertext));
         if tree.dialect() != Dialect::Puppet8 {
-            // No dialect is more lenient with code, so an error does not follow from a guess.
+            // Puppet 7 is the most lenient with code, so the choice of this dialect causes no error by itself.
             tree = tree.with_dialect(Dialect::Puppet7);
         }
         let (global, _) = tree.levels(&Layer::Global).unwrap_or_default();
@@ -138,7 +138,7 @@ impl Data {
         let tree = &self.tree;
         let find = || own_levels(tree).flat_map(|level| absent(tree, &level)).collect();
         let missing = self.absent.get_or_init(find);
-        // A file that was merely never written must not hide a missing key of a real host.
+        // For a real host, only data that is surely kept elsewhere counts. A file that nobody wrote must not hide a missing key.
         missing.iter().any(|level| is_sample || level.is_kept_apart(tree))
     }
 
@@ -266,7 +266,7 @@ impl<'d> HostData<'d> {
         let mut bound = None;
         if let Some((opaque, of_files)) = self.doubt_of_unread_files(keys, value.as_ref()) {
             value = Some(opaque);
-            // A token or another file of a sample could bring more values.
+            // The bound lists all possible values. A token, or a further file of a sample, could add others, so those get none.
             if nested.is_empty() && !facts.scope().is_sample() {
                 bound = of_files;
             }
@@ -288,7 +288,7 @@ impl<'d> HostData<'d> {
             if opaque::sole_reason(leaf) != Some(ABSENT_DATA) {
                 return None;
             }
-            // On the server it may be a map, which a merge joins with the values that it hides here.
+            // On the server the alias may be a map, and merge with the values that it hides here. So those join its identity.
             let hidden =
                 self.indexed.and_then(|indexed| indexed.inputs(asked, scope, |_| leaf == value));
             let hidden = hidden.unwrap_or(Value::NULL);
@@ -302,7 +302,7 @@ impl<'d> HostData<'d> {
         mut asked: Question<'_>,
         scope: &mut CallerScope<'_>,
     ) -> Result<Searched, Diagnostics> {
-        // That shortcut needs the previous question, which this session may not have seen.
+        // `sibling` is a shortcut that reuses the previous search, which `skipping_session` may not have made.
         asked.sibling = None;
         scope.backends.skips_unknown = true;
         search(&mut self.skipping_session, &self.data.tree, scope, asked)
@@ -318,7 +318,7 @@ impl<'d> HostData<'d> {
             }
             None => UNKNOWN_LEVEL.to_owned(),
         };
-        // A change of the other levels must change the identity.
+        // A change in the known levels must change the opaque value's identity, so their result is one of its inputs.
         let known = self.search_known_levels(asked, &mut scope);
         let known = known.ok().map(|found| found.value.unwrap_or(Value::NULL));
         let is_unseen = known.is_none() || self.sample().is_some();
@@ -367,7 +367,7 @@ impl<'d> HostData<'d> {
             }
         }
         let Some(host) = sample else { return all };
-        // A variable of the running class can hide one that the sample knows.
+        // A variable of the running class can hide one that the sample knows. The search has then used another value than the index.
         for (name, value) in self.session.variables() {
             if host.knows(name) && host.lookup(name).is_some_and(|own| Some(&own) != value) {
                 let opaque = opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL)]);
@@ -391,7 +391,7 @@ impl<'d> HostData<'d> {
         let is_large = value.content_len() >= LARGE;
         let last = if is_large { self.large_results.get(&root) } else { None };
         let repeated = last.filter(|(last, _)| last.origin() == value.origin() && last == value);
-        // The result of a merge is new each time, and its equal may have another order.
+        // Reuse the marks only for the very same value. A merge builds a new map each time, and equal maps may differ in order.
         if let Some((last, marked)) = repeated
             && shares_memory(last, value)
         {
@@ -527,7 +527,7 @@ fn with_encrypted_opaque(value: &Value) -> Value {
 }
 
 impl CallerScope<'_> {
-    /// Returns a variable for a token, which will then follow `path` into it.
+    /// Returns a variable for a token, which will then follow `path` into it. `is_top` asks only the top scope, as `%{::name}` does.
     fn get(&self, name: &str, path: &[Segment], is_top: bool) -> Option<Value> {
         let keys: Vec<_> = path.iter().map_while(key_of).collect();
         let of_code =
@@ -593,7 +593,7 @@ impl Scope for CallerScope<'_> {
         self.get(name, path, true)
     }
 
-    /// A suggestion must not count as a read of all facts, and must not build them.
+    /// Lists names for a "did you mean". It bypasses `HostFacts::get`, which would build all facts and record them as read.
     fn names_in(&self, reference: &str) -> Vec<&str> {
         self.facts.scope().names_in(reference)
     }

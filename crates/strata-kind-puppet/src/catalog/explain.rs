@@ -58,7 +58,7 @@ impl HostCatalog {
         let mut reasons: Vec<Reason> = Vec::new();
         for cause in origins.flat_map(|origin| self.catalog.causes(origin)) {
             let Some(reason) = self.reason(cause) else { continue };
-            // One line of each file leads the reader to the rest of a long value.
+            // Keep one `Reason::Line` for each file. It leads the reader to the rest of a long value.
             let file = |reason: &Reason| reason.location().map(|location| location.file.clone());
             let is_near =
                 |known: &Reason| matches!(reason, Reason::Line(_)) && file(known) == file(&reason);

@@ -17,7 +17,7 @@ use strata_site::model::marks::has_leaf;
 /// The variables that describe the server, besides its environment.
 const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
 
-/// The first needs an address of IPv6, and the second `OpenVox`.
+/// Variables that only some servers set: `serverip6` needs an IPv6 address, and `serverimplementation` needs `OpenVox`.
 const OF_SOME_SERVERS: [&str; 2] = ["serverip6", "serverimplementation"];
 
 /// Every agent sends these, but `facter` alone does not print them.
@@ -116,7 +116,7 @@ impl HostFacts {
                 let reference = dotted(name, path);
                 let cause = self.scope.why_unreadable(&reference);
                 let reason = format!("`{reference}` is unknown: {}", cause.reason());
-                // Another host may have another value.
+                // Another host may have another value, so the host's name is part of the opaque value's identity.
                 Some(opaque::value(&reason, &[&Value::string(self.certname())]))
             }
             (_, Some(given)) if has_leaf(&given, &Value::is_null) && self.is_fact(name, &given) => {
@@ -174,7 +174,7 @@ pub(crate) fn dotted(name: Key, path: &[Key]) -> String {
     let mut text = name.to_string();
     for key in path {
         let step = key.as_str().map_or_else(|| Cow::Owned(key.to_string()), Cow::Borrowed);
-        // Hiera would take these for several steps, or for an index.
+        // Without quotes, Hiera would split a step at its dots, and take a number for an index.
         let needs_quotes = step.contains('.') || step.starts_with(|c: char| c.is_ascii_digit());
         let quote = if needs_quotes { "'" } else { "" };
         text.extend([".", quote, &step, quote]);

@@ -116,7 +116,7 @@ impl HostCatalog {
             return Ok(Some(Body::Value(value.clone())));
         }
         let Some(source) = resource.parameter("source") else {
-            // Parameters with unknown names, as from `* => $opaque`, may have either.
+            // Parameters with unknown names, as from `* => $opaque`, may include `content` or `source`.
             let others = resource.other_parameters.as_ref();
             return others.map_or(Ok(None), |others| Err(reason_of(others)));
         };
@@ -147,7 +147,7 @@ fn first_served(tree: &Tree, source: &Value) -> Result<(String, Vec<u8>), String
     let modules = module_directories(tree);
     for (_, url) in source.leaves() {
         let name = url.as_str().and_then(served_name);
-        // The server decodes escapes, and refuses to leave the directory.
+        // Give up on a name with an escape or `..`: the server decodes the first, and refuses the second.
         let name = name
             .filter(|name| !name.contains(['%', '\\']) && name.split('/').all(|part| part != ".."));
         let Some((module, rest)) = name.and_then(|name| name.split_once('/')) else {

@@ -10,7 +10,7 @@ use strata_site::model::HostId;
 
 use super::HostCatalog;
 
-/// A catalog may take many megabytes.
+/// The most catalogs to keep. Each may take many megabytes.
 const MAX_KEPT: usize = 8;
 
 #[derive(Default)]

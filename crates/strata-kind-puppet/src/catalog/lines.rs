@@ -14,7 +14,6 @@ use strata_site::model::{ExplainedLine, Location};
 /// How many lines of comments a template may have inside one text, before the search for the next line gives up.
 const MAX_SKIPPED_LINES: usize = 50;
 
-/// Whether a value is a string of several lines.
 pub(crate) fn has_lines(value: &Value) -> bool {
     let has_break =
         |value: &Value| value.as_str().is_some_and(|text| text.trim_end().contains('\n'));
@@ -77,7 +76,7 @@ impl HostCatalog {
 
     /// Lists the keys, the defaults and the facts that a line depends on.
     fn inputs_of(&self, line: &Line) -> Vec<Reason> {
-        // The last piece is usually the line break, which has only the conditions that all pieces share.
+        // The last piece is usually the line break, which has only the conditions that all pieces share. So list its origins last.
         let (others, last) = line.origins.split_at(line.last_piece);
         let own = others.iter().filter(|origin| !last.contains(origin));
         let mut seen = HashSet::new();
@@ -114,7 +113,7 @@ impl HostCatalog {
             location.line = previous.line;
             first = previous.line + 1;
         }
-        // A line of one piece may be in the template as it is.
+        // A line of one piece may be fixed text of the template, so search the next lines of the template for it.
         if line.last_piece == 0 {
             for number in first..first + MAX_SKIPPED_LINES {
                 if file.line(number).is_some_and(|written| written.trim() == line.shown.trim()) {

@@ -259,7 +259,7 @@ pub fn reason_of(value: &Value) -> String {
     strata_puppet::opaque::reason(value).unwrap_or_default()
 }
 
-/// Finds the code of a tree.
+/// Sets up the evaluator for a tree: where its code is, which modules are missing, and how strict Puppet is.
 pub(crate) fn environment(tree: &Tree, parsed: Arc<ParsedFiles>) -> Environment {
     let mut layout = Layout::default();
     layout.directory = tree.layout().environment_directory(tree.files());
@@ -272,7 +272,7 @@ pub(crate) fn environment(tree: &Tree, parsed: Arc<ParsedFiles>) -> Environment 
     }
     layout.own_module = code::own_module(tree.files(), &layout.directory);
     code::settings::check_environment_conf(tree.files(), &mut layout);
-    // A module does not list what its dependencies need.
+    // A module lists only its direct dependencies, so in its own repository further modules may be missing.
     layout.may_lack_modules = layout.own_module.is_some() || code::puppetfile::is_computed(tree);
     layout.is_strict = tree.dialect() == Dialect::Puppet8;
     layout.reason_for_strictness = tree.dialect_reason().map(str::to_owned);

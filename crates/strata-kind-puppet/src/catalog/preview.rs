@@ -38,7 +38,7 @@ pub(super) struct Preview {
 impl Fleet {
     /// Like [`Self::catalog`], with its [hazards](strata_puppet::Hazard).
     ///
-    /// Most exports leave out the legacy facts that an agent of Puppet 7 sends, so they come from the structured ones.
+    /// Most saved facts lack the legacy ones that an agent of Puppet 7 sends, so this derives them from the structured facts.
     pub(crate) fn preview(
         &self,
         host: HostId,

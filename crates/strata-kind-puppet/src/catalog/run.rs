@@ -14,7 +14,7 @@ impl Fleet {
     pub(crate) fn check_run(&self, host: HostId, compiled: &HostCatalog) -> RunReport {
         let facts = self.scope_of(host);
         let is_sample = self.has_samples();
-        // The family tells Windows from the others too.
+        // Without the fact `kernel`, fall back to `os.family`, which also tells Windows from the other systems.
         let system = facts.lookup("facts.kernel").or_else(|| facts.lookup("facts.os.family"));
         // The system of a sample is a guess, so its paths may be those of any system.
         let system = if is_sample { None } else { system.as_ref().and_then(Value::as_str) };

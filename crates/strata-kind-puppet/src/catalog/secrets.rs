@@ -73,7 +73,7 @@ fn find_inputs<'v>(
         let (files, others): (Vec<_>, Vec<_>) =
             managed_values(catalog).into_iter().partition(|value| has_lines(value));
         let mut attributes = shown_text(others);
-        // The data names a class in lower case, unlike its title.
+        // Add the names of the classes: they are public too, but their titles are capitalized, and the data has them in lower case.
         attributes.extend(catalog.classes.iter().flat_map(|class| [&class.name, "\0"]));
         (attributes, shown_text(files))
     });
@@ -104,7 +104,7 @@ fn hide_whole_texts(catalog: &mut Catalog, hidden: &[Value], concealed: &mut Con
         let open = opaque::filled(&open, "x");
         let plain = entry.value.unmark().0;
         let text = plain.as_str().unwrap_or_default();
-        // A secret piece may be only the start of a URL or of a key.
+        // A secret piece may be only the start of a URL or of a private key, which leaves the password or the key in the open text.
         let has_rest = content::url_passwords(text).any(|password| open.contains(password))
             || open.contains("PRIVATE KEY-----");
         if has_rest || content::is_secret(&open) || hidden.contains(text) {
@@ -120,7 +120,7 @@ pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
     if inputs.is_empty() {
         return false;
     }
-    // Ruby may have changed the text, for example by encoding it.
+    // Search the inputs of Ruby too: it may have changed the text beyond recognition, for example by encoding it.
     let all = || values(catalog).chain(&catalog.ruby_inputs);
     let mut shown = shown_text(all());
     shown.extend(all().filter_map(|value| catalog.open_text(value)));
@@ -130,7 +130,7 @@ pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
 /// A set of secret leaves. A copy is known by its origin and content, which stay the same while code passes it on.
 #[derive(Default)]
 struct Copies {
-    /// Spares most leaves the hashing of their content.
+    /// The origins in `leaves`. Checking these first avoids hashing the content of most leaves.
     origins: HashSet<Origin>,
     leaves: HashSet<(Origin, Value)>,
 }
@@ -202,7 +202,7 @@ fn has_secret_text(leaf: &Value) -> bool {
         Kind::String(text) => content::is_secret(text),
         Kind::Marked(marked) => {
             let Some(Kind::String(text)) = marked.reveal(marked.marks()) else { return false };
-            // The blanks in the reason of an opaque part would end a URL.
+            // Replace each opaque part with `x` first, because the blanks in its reason would end a URL.
             content::may_have_secret(text) && content::is_secret(&opaque::filled(text, "x"))
         }
         _ => false,

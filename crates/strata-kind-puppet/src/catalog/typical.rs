@@ -18,7 +18,7 @@ use crate::{Fleet, Site};
 impl Fleet {
     /// Like [`Self::catalog`] or [`Self::explained_catalog`]. For a sample, it is that of a typical host.
     ///
-    /// It fails only if every host that fits does. The other errors are among the possible ones.
+    /// It fails only if every host that fits the sample does. Errors of only the typical host go into `possible_errors`.
     pub fn typical_catalog(
         &self,
         host: HostId,

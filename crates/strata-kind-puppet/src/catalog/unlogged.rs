@@ -13,7 +13,7 @@ use strata_site::secrets::places::{CONTENTS, PASSWORDS};
 const ASSEMBLERS: [&str; 3] = ["Concat", "Concat_file", "Datacat"];
 const FRAGMENTS: [&str; 3] = ["Concat::Fragment", "Concat_fragment", "Datacat_fragment"];
 
-/// Answers for the resources of one catalog.
+/// Tells which attributes of one catalog's resources Puppet keeps out of its logs.
 pub(crate) struct Unlogged<'c> {
     /// The files that are built from fragments, and show no diff.
     assemblers: Vec<&'c Resource>,
@@ -67,7 +67,7 @@ fn shows_no_diff(resource: &Resource) -> bool {
         || ["false", "no", "md5"].iter().any(|off| text.eq_ignore_ascii_case(off))
 }
 
-/// Follows `fragments` in `lib/puppet/type/concat_file.rb` of puppetlabs-concat.
+/// Whether a fragment may belong to a file. See `fragments` in `lib/puppet/type/concat_file.rb` of puppetlabs-concat.
 fn may_be_part_of(fragment: &Resource, file: &Resource) -> bool {
     if !FRAGMENTS.contains(&fragment.ty) {
         return false;

@@ -21,7 +21,7 @@ use crate::code::LazyCode;
 use crate::hierarchy::root_variable;
 use crate::{Fleet, Site};
 
-/// Reads nothing until a host lacks a variable.
+/// A main manifest that is not read until a host lacks a variable.
 struct LazyManifest {
     tree: Tree,
     code: LazyCode,
@@ -64,11 +64,11 @@ impl MainManifest for LazyManifest {
 /// Converts a variable for Hiera. `keys` are those that the manifest has looked up for it.
 fn assignment(variable: GlobalVariable, keys: &[Key]) -> Assignment {
     let GlobalVariable { name, value, span, .. } = variable;
-    // Finding the declared secrets needs these variables, so here the names must tell.
+    // The search for declared secrets needs these variables first, so guess from the names of the variable and its keys.
     let is_secret = keys.iter().chain([&name]).filter_map(|key| key.as_str()).any(suggests_secret);
     let value = match opaque::reason(&value) {
         Some(reason) => Err(reason),
-        // The paths of levels are shown.
+        // A variable can end up in the path of a level, which is shown. So a secret one counts as unknown.
         None if value.contains_marks() => Err("it is a secret".to_owned()),
         None if is_secret => Ok(value.map_leaves(|leaf| Some(leaf.clone().marked(DECRYPTED)))),
         None => Ok(value),

@@ -15,7 +15,7 @@ use super::CodeFile;
 #[derive(Default)]
 pub(crate) struct Calls {
     exact: BTreeMap<String, Vec<Lookup>>,
-    /// By the module that the keys start with, or `""` if it is computed too.
+    /// The calls with a computed key, by the module that the key starts with. That is `""` if the module is computed too.
     computed: HashMap<String, BTreeMap<Wildcard, Vec<Lookup>>>,
 }
 
@@ -63,7 +63,7 @@ impl Calls {
         )
     }
 
-    /// Whether some call reads exactly this root key.
+    /// Whether some call has this root key as a literal.
     pub(crate) fn spell_out(&self, key: &str) -> bool {
         self.exact.contains_key(key)
     }

@@ -53,7 +53,7 @@ impl LazyCode {
             if loaded_files(&old) != loaded_files(&new) {
                 return None;
             }
-            // The search for `type` finds more than aliases, so only a difference counts.
+            // `defined_types` searches the text, and finds more than aliases. So only a difference between the versions counts.
             let has_alias = !file.found.aliases.is_empty()
                 || file.unparsed.as_ref().is_some_and(|unparsed| !unparsed.aliases.is_empty())
                 || !defined_types(&old).eq(defined_types(&new));
@@ -116,7 +116,7 @@ impl Code {
         if !(edit.is_contained && edited().all(keeps_interface)) {
             return Self { loaded_files, ..Self::of(files, self.errors.clone(), lazy) };
         }
-        // The entries of the calls have locations, which any edit moves.
+        // The index of calls has locations, which any edit moves. So it is built again if the file has or had a call.
         let has_calls = edited().flatten().any(|file| !file.found.lookups.is_empty());
         Self {
             calls: if has_calls { Calls::new(&files).into() } else { Arc::clone(&self.calls) },

@@ -56,7 +56,7 @@ impl CodeFile {
             Cow::Owned(text) => register(code, path, &text),
         };
         let Some(language) = self.place.language else {
-            // Such a file cannot be parsed, but its words tell which keys it may read.
+            // Without a language there is no parser. The words of a plan, or of a template with tags, still tell which keys it may read.
             let text = legible(parsed);
             let is_code = self.place.directory == "plans" || text.contains("<%");
             if is_code && strata_puppet::clues::may_look_up(&text) {
@@ -72,7 +72,7 @@ impl CodeFile {
                 parsed.manifest_signatures(self.place.module())
             }
             Ok(_) => parsed.signatures(language),
-            // Ruby accepts other encodings.
+            // Unlike Puppet, Ruby accepts encodings other than UTF-8, so parse the decoded text.
             Err(_) if is_ruby => strata_puppet::read(&source, language).map(Arc::new),
             Err(error) => Err(error.into()),
         };
@@ -81,7 +81,7 @@ impl CodeFile {
         }
         match found {
             Ok(found) => self.found = found,
-            // Its strings may still name facts and data files.
+            // Broken Ruby keeps its `source`, because its strings may still name facts and data files.
             Err(errors) if is_ruby => self.fail(&source, errors),
             Err(errors) => {
                 if self.place.directory == "manifests" {
@@ -122,6 +122,7 @@ pub(super) fn read_lossy(files: &dyn Files, path: &str) -> Option<String> {
 
 /// Returns the text to search for words. That is the parser's text, unless decoding gives another, as for UTF-16.
 fn legible(file: &ParsedFile) -> Cow<'_, str> {
+    // Only a byte order mark makes the decoder differ from the parser. None starts with an ASCII byte, so most files skip decoding.
     let is_as_parsed = file.bytes().first().is_some_and(u8::is_ascii)
         || encoding_rs::UTF_8.decode(file.bytes()).0 == file.text();
     if is_as_parsed { file.text().into() } else { lossy(file.bytes()).into() }

@@ -80,7 +80,7 @@ struct Finder<'a> {
     files: &'a dyn Files,
     listing: Listing,
     modules: Modules,
-    /// Symbolic links can form loops.
+    /// The identities of the directories walked so far, because symbolic links can form loops.
     visited: HashSet<String>,
 }
 
@@ -320,7 +320,7 @@ impl<'a> Finder<'a> {
         let path = named.map_or_else(|| join(root, manifest.unwrap_or("manifests")), clean);
         let main = Place { path, directory: "manifests", ..Place::default() };
         if !self.files.exists(&main.path) {
-            // Only the default one may be missing.
+            // A missing main manifest is an error only if `environment.conf` names it.
             if let Some(path) = manifest {
                 let error =
                     Diagnostic::error("io", format!("cannot find the main manifest `{path}`"));
@@ -412,7 +412,7 @@ pub(crate) fn own_module(files: &dyn Files, root: &str) -> Option<String> {
     if !has("metadata.json") || has("environment.conf") || !has("manifests") {
         return None;
     }
-    // In a module, `site.pp` defines something like `nginx::site`.
+    // `site.pp` shows a control repository, unless `init.pp` is there too. In a module, it defines something like `nginx::site`.
     if has("manifests/site.pp") && !has("manifests/init.pp") {
         return None;
     }
@@ -487,7 +487,7 @@ fn prefix_of(directory: &str) -> String {
     }
 }
 
-/// Resolves `.` and `..` lexically. The working directory is empty, so that it is a prefix.
+/// Resolves `.` and `..` lexically. The working directory becomes the empty path, which is a prefix of each relative one.
 pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
     let path = clean(&path.as_ref().slashed());
     if path == "." { PathBuf::new() } else { path.into() }

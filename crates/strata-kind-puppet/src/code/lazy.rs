@@ -33,7 +33,7 @@ struct Shared {
 
 impl Shared {
     fn new(tree: &Tree, files: Arc<dyn Files>, parsed: Arc<ParsedFiles>) -> Self {
-        // The code outlives the versions of the data, and must not keep them.
+        // The code outlives the versions of the data. Its tree gets an empty store, so that it does not keep those in memory.
         let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
         Self {
             tree: tree.reopened(files, empty_store),
@@ -211,7 +211,7 @@ impl LazyCode {
     pub(crate) fn syntax_error(&self, path: &str, language: Language) -> Option<Diagnostic> {
         let file = self.file(path, u64::MAX).ok()??;
         if let Err(errors) = file.signatures(language) {
-            // A limit of Strata says nothing about Puppet.
+            // Only syntax errors count. Others, such as a limit of Strata, say nothing about Puppet.
             return errors.into_iter().find(|error| error.code == "puppet-syntax");
         }
         // Puppet also validates the code that it has parsed.

@@ -135,7 +135,7 @@ impl Code {
         self.class(class)?.parameters.iter().find(|parameter| parameter.name == name)
     }
 
-    /// The type of that parameter, as written.
+    /// The type of a root key's class parameter, as written.
     pub(crate) fn type_of_parameter(&self, key: &str) -> Option<&Excerpt> {
         self.parameter(key)?.ty.as_ref()
     }
@@ -315,7 +315,7 @@ impl Variables {
                 add(&mut self.of_nodes, name);
             }
         }
-        // A token such as `%{port}` sees the variables of the class that looks up its key.
+        // A token such as `%{port}` sees the variables of the class that looks up its key, and so its parameters too.
         if !file.found.lookups.is_empty() {
             let definitions = file.found.classes.iter().chain(&file.found.defined_types);
             for parameter in definitions.flat_map(|definition| &definition.parameters) {

@@ -98,7 +98,7 @@ impl Modules {
             for name in found.modules.iter().filter(|name| *name != "settings") {
                 all.mentioned.get_or_insert_with(name, Clone::clone);
             }
-            // A class in the main manifest needs no module.
+            // A class in the main manifest needs no module, so its namespace counts as installed unless such a module is expected.
             if place.is_main_manifest() {
                 let definitions = found.classes.iter().chain(&found.defined_types);
                 let own = definitions.map(|definition| module_of(&definition.name));
@@ -150,7 +150,7 @@ impl Site {
 
     /// Whether a module that is not in the module path may have a function or a type whose name has no `::`.
     pub(crate) fn may_lack_plugin(&self, name: &str) -> bool {
-        /// Nearly every server has stdlib, and so these.
+        /// The types of stdlib, which nearly every server has.
         const OF_STDLIB: [&str; 2] = ["anchor", "file_line"];
         !self.missing_modules().is_empty()
             || self.code.environment().layout().may_lack_modules

@@ -31,7 +31,7 @@ impl Site {
         compiled: &HostCatalog,
     ) -> Option<BTreeSet<String>> {
         let mut names = BTreeSet::new();
-        // The parameters from a node classifier are judged like keys.
+        // A host that asks for no key needs no search, unless a node classifier gives it classes: their parameters count as keys.
         if compiled.root_keys().next().is_none() && host.classes().is_empty() {
             return Some(names);
         }

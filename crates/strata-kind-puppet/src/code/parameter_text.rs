@@ -71,7 +71,7 @@ fn after_type(text: &str) -> &str {
                 return text[at + 1..].trim_start();
             }
             ']' if depth > 1 => depth -= 1,
-            // Without brackets, or as a link in Markdown, it is a part of the text.
+            // There is no type if the text does not start with a bracket, or starts with a Markdown link such as `[a](b)`.
             ']' => break,
             _ if depth == 0 => break,
             _ => {}

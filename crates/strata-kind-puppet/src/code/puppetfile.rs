@@ -58,7 +58,7 @@ pub(crate) fn place_of(tree: &Tree, name: &str) -> Option<String> {
 /// It leaves out the modules in `compared`, whose files are compared instead. A change that r10k
 /// may refuse, or that Strata does not understand, always counts. One of comments or layout does not.
 pub(crate) fn changed_lines(trees: OldAndNew<&Tree>, compared: &[String]) -> Vec<String> {
-    // Stray bytes stay in the text, because Ruby fails at them.
+    // Unlike `lossy`, keep a trace of invalid bytes. Ruby fails at them, so they are a change.
     let decode = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     let OldAndNew { old: (_, old), new: (path, new) } = trees.map(|tree| read_with(tree, decode));
     let mut lines = Vec::new();

@@ -245,7 +245,7 @@ impl Declarations {
         let uses = if loosest == Tie::Part { places_for_secrets() } else { Vec::new() };
         let files = parallel::map_cheap(starts, |place| {
             CodeFile::read_if(code, place, |text| match place.language {
-                // Ruby's classes look like aliases, and it names the type `PSensitiveType::Sensitive`.
+                // In Ruby, look only for the word: its classes look like aliases, and it names the type `PSensitiveType::Sensitive`.
                 Some(Language::Erb | Language::Ruby) => text.contains("Sensitive"),
                 _ if code.names_sensitive_type(text) => true,
                 _ => !uses.is_empty() && (text.contains("show_diff") || text.contains("password")),
@@ -361,7 +361,7 @@ impl Declarations {
         if let Some(Ok(key)) =
             pattern.as_literal().map(|literal| LookupKey::parse(literal, Dialect::Hiera))
         {
-            // A merge moves the elements of a list.
+            // A merge moves the elements of a list, so a path with an index names no fixed member. It falls back to the root key.
             let is_named = key.segments().iter().all(|segment| matches!(segment, Segment::Name(_)));
             if is_named && (tie != Tie::Whole || !key.segments().is_empty()) {
                 let members = self.members.entry(key.root().to_string()).or_default();
@@ -373,7 +373,7 @@ impl Declarations {
             _ if tie == Tie::Part => {}
             Precision::Exact => self.keys.extend([key.prefix().to_owned()]),
             Precision::Partial => self.computed.extend([key]),
-            // A call that could read any key would hide the whole site.
+            // Ignore a call that could read any key, because it would make every value of the site a secret.
             Precision::Nothing => {}
         }
     }

@@ -42,7 +42,7 @@ impl LazyCode {
         if let Some(verdict) = known(&name) {
             return verdict;
         }
-        // Aliases can form cycles.
+        // Follow the aliases until one leads to `Sensitive`. They can form cycles, so each is visited once.
         let mut seen = HashSet::new();
         let mut pending = vec![name.clone()];
         while let Some(next) = pending.pop() {
@@ -71,12 +71,12 @@ impl LazyCode {
         if let Some(place) = module.file_of(files, "types", name) {
             let file = CodeFile::read(self, &place);
             if file.unparsed.is_some() {
-                // A broken alias may be any type.
+                // A broken alias may be any type, so it counts as sensitive.
                 return Some(vec![SENSITIVE.to_owned()]);
             }
             return self.aliases_in(&[place]).remove(name);
         }
-        // This is a defined type, as in `Web::Site['a']`.
+        // A manifest of this name means that it is a defined type, as in `Web::Site['a']`, and not an alias.
         if module.file_of(files, "manifests", name).is_some() {
             return None;
         }

@@ -23,7 +23,7 @@ use crate::Site;
 use crate::data_file::{DataFile, words};
 use crate::hierarchy::Hierarchy;
 
-/// A larger file is a download for hosts, not a template or a function.
+/// The largest file to search. A larger one is a download for hosts, not a template or a function.
 const MAX_BYTES: u64 = 1 << 20;
 
 /// A template that is named by an absolute path, and so lies on the server.
@@ -57,7 +57,7 @@ impl Unseen {
 
     fn in_data(tree: &Tree, hierarchy: &Hierarchy) -> Self {
         let mut unseen = Self::default();
-        // `inline_epp(lookup(…))` makes a template of any string.
+        // `inline_epp(lookup(…))` makes a template of any string, so search the template tags in the data.
         for file in hierarchy.files.iter().filter(|file| file.text.text().contains("<%")) {
             let tags =
                 file.text.text().split("<%").skip(1).filter_map(|tag| tag.split("%>").next());

@@ -102,7 +102,7 @@ impl AnyFleet for Fleet {
     ) -> Option<(Location, Option<Value>)> {
         let mut location = self.locate(host, origin)?;
         let Some(file) = self.file(&location.file) else { return Some((location, None)) };
-        // The value may start below its key, or at an anchor.
+        // Prefer the line of the key, because the value may start below it, or at an anchor elsewhere.
         if let Some((_, line)) = file.keys().find(|(name, _)| *name == key) {
             location.line = line;
         }
@@ -112,7 +112,7 @@ impl AnyFleet for Fleet {
     fn failure(&self, host: HostId) -> Option<Arc<Error>> {
         let (part, local) = self.place(host);
         let mut own = part.site.hierarchy.failures.iter().filter(|failure| failure.has(local));
-        // A module, or a `default_hierarchy`, is searched only for some keys.
+        // Only a failure that breaks all lookups counts. A module, or a `default_hierarchy`, is searched only for some keys.
         let failure =
             own.find(|failure| !failure.layer.is_module() && failure.section == Section::Main)?;
         match State::failed(&failure.errors, part.site.sources()) {

@@ -48,7 +48,7 @@ impl<'f> File<'f> {
     pub fn level(&self) -> &'f Level {
         let (part, id) = self.copies[0];
         let hierarchy = &part.site.hierarchy;
-        // Several levels can name a file. One through which a host reads it says more.
+        // Several levels can name a file. Prefer one through which some host reads it.
         let reading = sources(part, id).next().map(|source| source.level);
         &hierarchy.levels[reading.unwrap_or(hierarchy.named_by[id])]
     }
@@ -58,7 +58,6 @@ impl<'f> File<'f> {
         self.data().entries().map(|(_, name, entry)| (name, self.data().line_of(entry)))
     }
 
-    /// Counts the root keys.
     pub(crate) fn key_count(&self) -> usize {
         self.data().entries().count()
     }

@@ -57,7 +57,7 @@ impl Fleet {
         let facts = self.facts[host as usize].clone();
         let explanation = self.tree(host).host(facts).explain(key, query);
         let mut explanation = self.with_explanation_marked(key, explanation);
-        // The result of another dialect could show a secret even where this lookup fails.
+        // `difference` quotes the result of another dialect, which could show a secret even where this lookup fails.
         explanation.difference = None;
         explanation
     }

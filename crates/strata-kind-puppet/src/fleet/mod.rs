@@ -32,7 +32,7 @@ pub use host::HostLevel;
 /// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and `test`.
 ///
 /// A [`Site`] must prove its findings, so it treats a missing variable or file as unknown. A fleet
-/// gives each host the result of its own lookup, in which both are empty. Nothing is decrypted.
+/// gives each host the result of its own lookup, in which both are empty. By default, nothing is decrypted.
 ///
 /// ```
 /// use std::sync::Arc;
@@ -204,7 +204,6 @@ impl Fleet {
         (&self.parts[part], local)
     }
 
-    /// Returns the site that a host reads.
     pub(crate) fn site_of(&self, host: HostId) -> &Site {
         &self.place(host).0.site
     }

@@ -26,7 +26,7 @@ pub(crate) fn note_of_merge(tree: &Tree, host: &Host<'_>, key: &str) -> Option<D
 
 /// Returns an error for each absent `datadir` that the lookups of a host have gone past.
 pub fn absent_datadirs(tree: &Tree, host: &Host<'_>) -> Diagnostics {
-    // The template of a module has a `hiera.yaml`, whether or not it will have data.
+    // A module may lack its `datadir`: the template for new modules has a `hiera.yaml`, whether or not there will be data.
     if tree.levels_without_datadir().is_empty() || is_own_module(tree) {
         return Diagnostics::new();
     }

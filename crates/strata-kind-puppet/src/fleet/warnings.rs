@@ -40,7 +40,7 @@ impl Fleet {
 impl Site {
     /// Warns of each fact in a path or a token that `strata fetch` has not asked for.
     pub fn unfetched_facts(&self) -> Vec<Diagnostic> {
-        // All hosts of one fetch have the same facts.
+        // One fetch asks for the same facts of all hosts, so the first host stands for all.
         let Some(host) = self.hosts.iter().next() else { return Vec::new() };
         let unfetched = UnknownFact::not_fetched();
         let mut seen = BTreeSet::new();

@@ -1,9 +1,9 @@
 //! Data that hosts read but the checkout lacks: secrets from another repository, or generated files.
 //!
 //! Most missing files are simply missing, such as that of a host without settings of its own. These
-//! count as unknown data instead:
+//! count as unknown data instead, on each level that is in the main `hierarchy`, outside modules, and not assumed missing:
 //!
-//! * a `datadir`;
+//! * a `datadir` that `hiera.yaml` sets, unless the repository is a module;
 //! * a directory whose name suggests secrets, or whose path is absolute;
 //! * a file, or the directory of a glob, whose path has no variables, other than the boilerplate `common`;
 //! * the files of an eyaml level, if the environment's `.gitignore` has them.
@@ -80,9 +80,9 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     let has_tokens = datadir.contains("%{");
     let fixed = if has_tokens { fixed_directory(datadir) } else { datadir };
     let is_datadir_used = level.paths().any(|(path, _)| !is_absolute(path));
-    // A `datadir` without a location is the default one, which nobody asked for.
+    // A `datadir` without a span is the default one. Nobody asked for that, so it may be missing.
     if !span.is_none() && is_datadir_used && is_empty(tree, fixed) {
-        // The template of a module has a `hiera.yaml`, whether or not it will have data.
+        // A module may lack its `datadir`: the template for new modules has a `hiera.yaml`, whether or not there will be data.
         if is_own_module(tree) {
             return Vec::new();
         }
@@ -97,6 +97,7 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     };
     let mut all = Vec::new();
     for (at, (template, span)) in level.paths().enumerate() {
+        // Without `places`, as for globs, a path may give any number of locations. So its position is unknown: assume the first.
         let position = Some(if places.is_empty() { 0 } else { at });
         let absent_at = |path| Absent { path, span, position, is_ignored: false };
         if is_absolute(template)

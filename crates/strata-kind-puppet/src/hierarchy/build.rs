@@ -141,7 +141,7 @@ impl Hierarchy {
         let of_file =
             source.file.map(|file| &self.files[file].diagnostics).filter(|all| all.has_errors());
         let errors = level.function_error().or_else(|| of_file.cloned())?;
-        // The error is reported even if no host is sure to meet it.
+        // Hosts that only may read the source do not fail. The failure then has no hosts, so that its error is still reported.
         let hosts = if source.slot.is_certain { &source.hosts[..] } else { &[] };
         Some(Failure {
             layer: level.layer().clone(),

@@ -26,7 +26,7 @@ use crate::hosts::{Assume, Host, Hosts};
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Slot {
     pub position: usize,
-    /// Whether the level has no other location for the hosts, which matters to `unique`.
+    /// Whether the level has no other location for the hosts, which matters to the merge `unique`.
     pub is_only: bool,
     /// False if the hosts only may read the file.
     pub is_certain: bool,
@@ -81,7 +81,7 @@ impl<'a> Locator<'a> {
     pub(super) fn new(tree: &'a Tree, hosts: &'a Hosts, levels: &[Level], reach: Reach) -> Self {
         let mut fixed = HashSet::new();
         let mut patterns = Vec::new();
-        // `locate` meets the same errors, and reports them.
+        // Errors of `places` are ignored here: `locate` meets the same ones, and reports them.
         for level in levels.iter().filter(|level| level.section() != Section::Plan) {
             for place in tree.places(level, &AnyHost).unwrap_or_default() {
                 match place {
@@ -240,7 +240,7 @@ impl<'a> Locator<'a> {
 
     /// Lists the files that a path with unknown variables can name. `parts` are the text around those.
     fn expand(&self, parts: &[String]) -> Result<Vec<String>, Diagnostics> {
-        // Most combinations of variables have no directory, and a loose glob would try it many times.
+        // Stop early if the fixed directory is missing, as it is for most values of the variables. A loose glob would try it many times.
         if let Some((directory, _)) = parts[0].rsplit_once('/')
             && !directory.is_empty()
             && !directory.contains(['*', '?', '[', '{', '\\'])
@@ -290,7 +290,7 @@ fn strict(parts: &[String]) -> String {
 
 /// Makes a glob in which each variable can span directories.
 pub(crate) fn loose(parts: &[String]) -> String {
-    /// Each loose variable doubles the number of patterns.
+    /// The most variables that get both forms, because each doubles the number of patterns.
     const MAX_LOOSE: usize = 4;
     let mut pattern = parts[0].clone();
     for (at, part) in parts[1..].iter().enumerate() {

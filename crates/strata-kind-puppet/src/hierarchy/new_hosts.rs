@@ -18,14 +18,15 @@ impl Hierarchy {
     /// Returns the table for other hosts, or `None` if it must be built again.
     ///
     /// `old_ids` has an entry for each host: its id in this table, if its facts are the same. `changed` are the
-    /// other hosts, in their order.
+    /// other hosts, in their order, or `None` if there are none.
     pub(crate) fn with_hosts(
         &self,
         tree: &Tree,
         old_ids: &[Option<HostId>],
         changed: Option<&Hosts>,
     ) -> Option<Self> {
-        // This updates only the sources. Failures list hosts too, and the files of an unknown backend are in no source.
+        // This updates only the sources. So give up if there are failures, which list hosts too, or files of an unknown backend,
+        // which are in no source.
         let has_failures = !self.layer_failures.is_empty() || !self.path_failures.is_empty();
         if has_failures || self.files.iter().any(|file| file.reader.is_none()) {
             return None;

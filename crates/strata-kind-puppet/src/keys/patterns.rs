@@ -56,11 +56,11 @@ impl Patterns {
 ///
 /// The pattern may be one of Ruby or of Go, so this reads only the syntax that they share.
 fn required_literals(pattern: &str) -> Vec<Need> {
-    // A token stands for any text, including more syntax.
+    // A name without `^` is not a regular expression, but a key with a token. A token stands for any text, including more syntax.
     if !pattern.starts_with('^') || pattern.contains("%{") {
         return Vec::new();
     }
-    // This parser refuses what only Ruby has, such as lookahead.
+    // This parser refuses syntax that only Ruby has, such as lookahead. Such a pattern is then tried for every key.
     let Ok(parsed) = regex_syntax::parse(pattern) else { return Vec::new() };
     let HirKind::Concat(parts) = parsed.kind() else { return Vec::new() };
     let mut literals = Vec::new();

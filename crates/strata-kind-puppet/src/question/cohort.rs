@@ -120,7 +120,7 @@ impl Cohort<'_> {
         self.site.tree.resolve(&self.key.name, merge, scope, &view)
     }
 
-    /// Returns the strategy from `lookup_options`, unless it is unknown or invalid.
+    /// Returns the strategy from `lookup_options`, unless it is unknown or invalid. `assumed` replaces the hosts' own chain.
     pub(crate) fn strategy(&self, assumed: Option<&[Link]>) -> Option<Strategy> {
         let view = self.view(self.hosts[0], assumed);
         OptionsEntry::strategy(view.options(self.key.name.root(), Section::Main).ok()?).ok()

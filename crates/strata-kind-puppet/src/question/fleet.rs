@@ -15,7 +15,7 @@ use crate::Fleet;
 /// Environments share most of their data, so a key that is a secret in one is a secret in all.
 pub(crate) struct FleetQuestion<'f> {
     fleet: &'f Fleet,
-    /// For each part of the fleet.
+    /// One question for each part of the fleet.
     parts: Vec<Question<'f>>,
 }
 

@@ -173,7 +173,7 @@ impl<'s> Question<'s> {
         if old_state == new_state && old_state != State::Unknown {
             return None;
         }
-        // A key that stops being `Sensitive` shows in the strings that refer to it.
+        // Compare the converted references too: a key that stops being `Sensitive` would show in the strings that refer to it.
         let is_secret = old.is_secret()
             || new.is_secret()
             || !old.converted_references().eq(new.converted_references())
@@ -197,7 +197,6 @@ impl<'s> Question<'s> {
         state
     }
 
-    /// Whether the key's whole value is a secret.
     pub(crate) fn is_secret(&self) -> bool {
         self.site.secrets().of_key(self.key.root())
     }
@@ -265,7 +264,7 @@ impl<'s> Question<'s> {
             return Outcome::Failed(error.into());
         }
 
-        // The lookup may or may not reach one of the other broken layers.
+        // The other broken layers are those of keys in tokens, or a `default_hierarchy`. The lookup may or may not reach them.
         for failure in self.failures.iter().filter(|failure| failure.has(host)) {
             if is_complete {
                 return self.look_up(host);

@@ -99,7 +99,7 @@ impl Expansions {
         let variables = variable_names(&tokens).collect();
         let mut expansions = Self::default();
         for hosts in site.hosts.by_variables(readers, &variables) {
-            // On a level of eyaml, a lookup also decrypts the entry.
+            // On a level of eyaml, a lookup also decrypts the entry, so leave it to the hosts' own lookups.
             let resolved = if file.reader == Some(Reader::Eyaml) {
                 None
             } else {

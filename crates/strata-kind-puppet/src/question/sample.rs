@@ -127,7 +127,7 @@ impl<'s> Question<'s> {
             let options = site.links_of(host, &key.options);
             let mut values = site.links_of(host, &key.values);
             let takes_first = match &self.merge {
-                // The question's merge does not apply to the keys in tokens.
+                // The question's merge applies only to its own key, the first, and not to the keys in tokens.
                 Some(merge) if at == 0 => matches!(merge.strategy, Strategy::First),
                 _ => options.is_empty(),
             };

@@ -15,7 +15,7 @@ use super::{PuppetSite, layout};
 /// The facts that have the version of the agent.
 const VERSIONS: [&str; 3] = ["puppetversion", "clientversion", "aio_agent_version"];
 
-/// The hosts whose facts decide the dialect. Of a larger fleet, evenly spaced ones are read.
+/// How many hosts' facts decide the dialect. In a larger fleet, evenly spaced ones are read.
 pub(crate) const MAX_HOSTS: usize = 16;
 
 /// How much of a file is searched. An inventory has dozens of hosts within that.

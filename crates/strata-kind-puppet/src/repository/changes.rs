@@ -68,7 +68,7 @@ impl HieraSite {
             reach.all_files |= guess != self.setup.guessed_dialect;
             self.setup.guessed_dialect = guess;
         }
-        // Any file that comes or goes may name a sample.
+        // Samples come from the names of files, so any file that comes or goes may change the hosts.
         let has_samples = site.known_hosts().is_some_and(|hosts| hosts.all.is_empty());
         reach.hosts |= has_samples && (edits.has_other_file || reach.all_files);
 
@@ -84,7 +84,7 @@ impl HieraSite {
         let has_new_hosts = site.has_new_hosts(reach);
         if let Some(builder) = edits.code {
             self.replace_code(builder);
-            // The main manifest names samples, and may be why the hierarchy differs.
+            // If the edit has dropped the fleet, it may be one of the main manifest. That names samples, so the hosts may differ too.
             reach.hosts |= has_samples && self.fleet.get().is_none();
         }
         if has_new_hosts {
@@ -99,7 +99,7 @@ impl HieraSite {
     fn mount_modules(&mut self, site: &OpenSite, reach: &mut ChangeReach) {
         let has_new_list = reach.files.iter().any(|path| lists_modules(path));
         if reach.disk || has_new_list {
-            // `strata fetch` may have run.
+            // `strata fetch` may have run, so look for the fetched modules again.
             let mounts = Modules::new(&self.setup).mounts(&*site.working_tree());
             reach.all_files |= has_new_list || mounts != self.mounts;
             self.mounts = mounts;
@@ -128,7 +128,7 @@ impl HieraSite {
 
     /// Returns the paths by which the indexes read a data file, if they all know it and it still exists.
     fn paths_of_data(&self, path: &Path) -> Option<Vec<String>> {
-        // A level's pattern can match these too.
+        // A level's pattern can match a file of settings too. An edit of one changes more than data, so it never counts as data.
         let configs = [&self.setup.config, &self.setup.global_config];
         let is_config = path.ends_with("hiera.yaml")
             || path.ends_with("metadata.json")

@@ -26,9 +26,9 @@ use crate::samples::unlisted;
 /// The hosts of two revisions, in the same order.
 struct PairedHosts {
     hosts: OldAndNew<Arc<[Facts]>>,
-    /// It is set if each side has the hosts of its own list.
+    /// The lists of hosts, if each side has its own.
     lists: Option<ListPair>,
-    /// It is set if each side has its own facts.
+    /// The saved facts, if each side has its own.
     saved: Option<RevisionHosts>,
 }
 
@@ -194,7 +194,7 @@ impl PuppetSite<'_> {
         }
         if let Some(lists) = lists {
             lists.enter_in(ledger);
-            // Those entries cover all that the file changes.
+            // The lists' entries in the ledger cover all that `strata-hosts.yaml` changes, so the file itself needs no mention.
             if let Some(path) = self.host_list_path() {
                 ledger.close_harmless(&real(path).slashed());
             }

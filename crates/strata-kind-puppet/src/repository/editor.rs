@@ -40,7 +40,7 @@ impl PuppetSite<'_> {
         real(self.state.mounts.on_disk(path).as_deref().unwrap_or(path))
     }
 
-    /// Lists the directories of the modules, which may be installed elsewhere or be fetched.
+    /// Lists the directories to watch for modules: the module path, and the cache's records, which change when modules are fetched.
     pub fn module_inputs(&self) -> Vec<PathBuf> {
         let Ok(tree) = self.version.tree(self.setup, None) else { return Vec::new() };
         let mut paths: Vec<_> = tree.layout().module_path.iter().map(PathBuf::from).collect();
@@ -49,7 +49,8 @@ impl PuppetSite<'_> {
         paths
     }
 
-    /// Makes the fix of a finding in one file in memory, unless `lint --fix` would refuse it.
+    /// Computes the change that fixes a finding, without writing it.
+    /// Returns `None` where `lint --fix` would refuse: if the hierarchy is a guess, or the checkout is sparse.
     pub fn fix(&self, finding: &Diagnostic) -> Option<lint::Change> {
         finding.fix.as_ref()?;
         let inputs = [self.inputs(), self.module_inputs()].concat();

@@ -206,7 +206,7 @@ fn environment_config(
         return Ok(Some(base.join(name).join("hiera.yaml")));
     }
     match (&options.config, &options.search) {
-        // A module need not have data.
+        // The search gives this path even if the file is missing, as for a module without data. So it is not checked.
         (Some(found), Some(_)) => Ok(Some(found.clone())),
         (Some(given), None) => {
             let config = config_file(given);

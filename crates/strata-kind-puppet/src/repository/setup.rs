@@ -16,9 +16,9 @@ use crate::samples::System;
 #[derive(Clone, Default)]
 pub(crate) struct TreeSetup {
     pub options: TreeOptions,
-    /// From the site file, which may name levels that only some revisions have.
+    /// `assume-missing` of the site file. Unlike the option it is not checked, since it may name levels that only some revisions have.
     pub assume_missing_of_site: Vec<String>,
-    /// It counts unless `dialect` is set.
+    /// The dialect to use unless `options.dialect` is set.
     pub guessed_dialect: Option<GuessedDialect>,
     /// From the site file: the systems that samples run.
     pub systems: Vec<System>,
@@ -29,7 +29,7 @@ pub(crate) struct TreeSetup {
 }
 
 impl TreeSetup {
-    /// By default it is `hiera`, unless the site has Puppet code.
+    /// Returns the chosen dialect, or else the guessed one, or else `hiera`.
     pub(super) fn dialect(&self) -> Dialect {
         let guessed = self.guessed_dialect.as_ref().map(|guess| guess.dialect);
         self.options.dialect.or(guessed).unwrap_or_default()

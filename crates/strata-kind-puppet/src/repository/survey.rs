@@ -10,7 +10,7 @@ use super::PuppetSite;
 /// The parts that a site lacks.
 #[derive(Debug, Default)]
 pub struct Survey {
-    /// The number of samples, if the site lacks hosts. A manifest or a document has none, and a module needs no hosts.
+    /// The number of samples, if the site lacks hosts. It is 0 for other kinds of site, and `None` for a module, which needs no hosts.
     pub samples: Option<usize>,
     /// The modules that the Puppetfile lists, and that are neither installed nor fetched.
     pub missing_modules: BTreeSet<String>,

@@ -68,11 +68,11 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
         let classes = main_class(&tree, code);
         for mut sample in samples {
             sample.classes = classes.clone();
-            // A file tells more than a node definition of the same name, and comes later.
+            // The later sample of a label wins. So that of a data file replaces that of a node definition, which tells less.
             all.insert(sample.label.clone(), sample);
         }
     }
-    // `nodes/web1.yaml` of `%{hostname}` is for the host of `node 'web1.example.com'`.
+    // Drop a short name if its full name has a sample: `nodes/web1.yaml` of `%{hostname}` is for `node 'web1.example.com'`.
     let certnames = all.values().filter_map(|sample| sample.certname.as_deref()?.split_once('.'));
     let first_parts: HashSet<_> = certnames.map(|(first, _)| first.to_owned()).collect();
     all.retain(|label, sample| {
@@ -121,7 +121,7 @@ fn of_variables(variables: &[paths::Assignment], code: &Environment) -> Sample {
         let is_in_name = FULL_NAMES.contains(&short)
             || SHORT_NAMES.contains(&short)
             || name.is_some() && DOMAINS.contains(&short);
-        // All samples read the files of the default environment.
+        // All samples read the files of the default environment, so the label leaves that out.
         let is_usual = is_environment(short) && assignment.text == DEFAULT_ENVIRONMENT;
         if !is_in_name && !is_usual {
             let shown =

@@ -15,7 +15,7 @@ use strata_site::model::sample::known::{steps, value_at, with_value};
 
 const MAX_BYTES: u64 = 4 << 20;
 
-/// Groups may contain each other.
+/// How deep groups are resolved. They may contain each other in a loop.
 const MAX_DEPTH: usize = 4;
 
 /// The members of Puppet's variable `trusted`.
@@ -24,7 +24,7 @@ const TRUSTED_MEMBERS: [&str; 6] =
 
 /// A file in `spec/factsets`.
 pub(super) struct FactSet {
-    /// They lack the certname, because other hosts may borrow them.
+    /// The facts without `clientcert` and `trusted`, because other hosts may borrow them.
     pub facts: Map,
     /// Onceover names the node after the `certname` in `trusted`.
     pub certname: Option<String>,

@@ -49,7 +49,7 @@ impl Assignment {
     pub(super) fn value(&self) -> Value {
         match self.text.as_str() {
             text if self.is_list => Value::list(vec![Value::string(text)]),
-            // Such as `is_virtual`. As a string, `false` would be true.
+            // Facts such as `is_virtual` are booleans. Code would take the string `"false"` as true.
             "true" => Value::bool(true),
             "false" => Value::bool(false),
             text => Value::string(text),
@@ -117,7 +117,7 @@ fn variables_of_paths(tree: &Tree, level: &Level) -> Vec<Vec<Assignment>> {
         let mut variables = Vec::new();
         for used in tree.tokens(&Value::string(whole)).variables {
             let is_element = of_level.iter().all(|earlier| earlier.name != used.name);
-            // The list of `mapped_paths` is the last variable of its level.
+            // A variable that the level does not list is the element of `mapped_paths`. Take its list, which is the level's last variable.
             let name = if is_element { &of_level.last().unwrap_or(&used).name } else { &used.name };
             variables.push(Assignment { is_list: is_element, ..Assignment::new(name, "") });
         }

@@ -21,7 +21,6 @@ pub(super) struct Role {
     pub node: Option<String>,
 }
 
-/// Whether a class is in a namespace of roles.
 pub(crate) fn is_role(class: &str) -> bool {
     class.rsplit("::").skip(1).any(|segment| DIRECTORIES.contains(&segment))
 }
@@ -74,7 +73,7 @@ fn places(tree: &Tree) -> Vec<(String, String)> {
             }
         }
     }
-    // Beside `roles_profiles::roles`, the classes in `firewall::roles` are not those of hosts.
+    // Prefer modules with `role` in their name: beside `roles_profiles::roles`, the classes in `firewall::roles` are not for hosts.
     let is_for_roles = |(namespace, _): &(String, String)| module_of(namespace).contains("role");
     if places.iter().any(is_for_roles) {
         places.retain(is_for_roles);

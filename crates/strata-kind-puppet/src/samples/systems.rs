@@ -19,7 +19,7 @@ pub(super) fn is_plausible(fact: &str, text: &str) -> bool {
     match modern_name(fact) {
         "os.family" => is_family || !is_name,
         "os.name" => is_name || !is_family,
-        // The major release of Ubuntu is like `24.04`.
+        // A full release has a dot. So does Ubuntu's major release, such as `24.04`, which must not pass for a full one.
         "os.release.full" => text.contains('.') && !text.ends_with(".04"),
         _ => true,
     }

@@ -20,7 +20,7 @@ use super::{DeclaredSecrets, is_declared_by};
 use crate::code::SecretMember;
 use crate::data_file::DataFile;
 
-/// A shorter secret would be found inside strings by chance.
+/// The shortest secret that is searched for inside other strings. A shorter one would be found by chance.
 const MIN_CONTAINED_BYTES: usize = 4;
 
 #[derive(Default)]

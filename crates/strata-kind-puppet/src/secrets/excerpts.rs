@@ -17,7 +17,7 @@ impl DeclaredSecrets<'_> {
             let places: Vec<_> =
                 labels.filter_map(|label| self.site.sources().locate(label.span.start)).collect();
             let reveals = places.iter().any(|at| {
-                // An excerpt includes a single line between two labels.
+                // If two labels have one line between them, the excerpt shows that line too.
                 let shows_next = places.iter().any(|other| other.line == at.line + 2);
                 !self.may_quote(&at.file, at.line)
                     || shows_next && !self.may_quote(&at.file, at.line + 1)

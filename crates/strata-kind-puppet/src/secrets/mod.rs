@@ -152,7 +152,7 @@ impl<'s> DeclaredSecrets<'s> {
         if self.is_declared_outside(key) {
             return true;
         }
-        // Hiera gives a token only a placeholder for a converted value.
+        // Hiera gives a token only a placeholder for a converted value. So a key that is converted for every host leaks nothing.
         let is_for_all =
             |link: &Link| self.site.is_read_by_all(*link) && self.site.is_certain(*link);
         let is_always_converted = key.options.iter().all(|link| self.may_convert(*link))
@@ -180,7 +180,7 @@ impl<'s> DeclaredSecrets<'s> {
             return entry.is_secret();
         }
         let text = self.site.hierarchy.file_of_source(link.source).map(|file| file.text.text());
-        // A file that cannot be read has no text.
+        // A file that cannot be read has no text, and may have any options.
         text.is_some_and(|text| text.is_empty() || text.to_ascii_lowercase().contains("sensitive"))
     }
 }

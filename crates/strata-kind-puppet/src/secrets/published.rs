@@ -57,7 +57,7 @@ impl Site {
 /// Collects the secrets of one side of [`Fleet::diff`], also from files that no host reads.
 pub(crate) fn add_fleet(filter: &mut PublishingFilter, fleet: &Fleet) {
     add_written(filter, fleet);
-    // The tokens of a typical host have other values than those of its sample.
+    // The tokens of a typical host have other values than those of its sample, so search the typical hosts too.
     let typical = fleet.twin.get().into_iter().flat_map(|twin| twin.sites());
     for site in fleet.sites().chain(typical) {
         for (origin, leaf) in filter.guesses.iter().flat_map(|judge| site.guessed_leaves(judge)) {
@@ -86,7 +86,7 @@ fn in_file(site: &Site, file: &DataFile) -> SecretTexts {
     let secrets = site.secrets();
     let mut texts = SecretTexts::default();
     for (_, name, entry) in file.entries() {
-        // `mark` knows only the `lookup_options` of the files that some host reads.
+        // `mark` knows only the `lookup_options` of the files that some host reads. For another file, ask its own.
         let is_secret = !file.is_read && secrets.of_key_in(file, entry.key);
         texts.add_named(None, name, &hidden_if(is_secret, &secrets.mark(entry.key, &entry.value)));
     }

@@ -78,7 +78,7 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
     let mut all = Vec::new();
     let mut limit = None;
     let mut entries = 0;
-    // Each has its depth, and whether it is inside a module.
+    // The directories to visit, each with its depth, and whether it is inside a module.
     let mut pending = VecDeque::from([(PathBuf::new(), 0, false)]);
     while let Some((relative, depth, is_in_module)) = pending.pop_front() {
         let directory = top.join(&relative);
@@ -99,7 +99,7 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
         for name in names.files.iter().chain(&names.children) {
             let path = relative.join(name);
             let is_for_tests = has_test_word(&path);
-            // Third-party modules bring their own tests.
+            // Skip what cannot be the site, including the tests inside modules: third-party modules bring hierarchies for their tests.
             if name.starts_with('.')
                 || name == "node_modules"
                 || is_in_module && is_for_tests
@@ -111,7 +111,7 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
             let is_candidate = if is_file {
                 is_named_like_config(&path) && !is_own_layer && has_hierarchy(&top.join(&path))
             } else if name == "environments" && !trees_in(&top.join(&path).slashed()).is_empty() {
-                // A `hiera.yaml` beside it is its global layer, and the candidate for both.
+                // A `hiera.yaml` beside `environments` is the global layer. That file is then the one candidate for both.
                 !has("hiera.yaml")
             } else {
                 if depth < MAX_DEPTH {
@@ -132,7 +132,6 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
     Candidates { all, limit }
 }
 
-/// Whether a directory is a Puppet module.
 pub(super) fn is_module(directory: &Path) -> bool {
     let has = |name| directory.join(name).exists();
     let parent = directory.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
@@ -161,7 +160,7 @@ fn has_word(path: &Path, words: &[&str]) -> bool {
         .any(|word| words.contains(&word))
 }
 
-/// Such as `hiera.yaml`, `hiera_aws.yml` and `hiera/production.yaml`.
+/// Whether a path looks like a hierarchy, as `hiera.yaml`, `hiera_aws.yml` and `files/hiera/production.yaml` do.
 fn is_named_like_config(path: &Path) -> bool {
     let is_yaml =
         path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
@@ -171,7 +170,7 @@ fn is_named_like_config(path: &Path) -> bool {
             || path.file_name().is_some_and(|name| name.to_string_lossy().contains("hiera")))
 }
 
-/// A file with the usual name counts even if it is broken, so that the user sees its error.
+/// Whether a file is a valid hierarchy. One named `hiera.yaml` counts even if it is broken, so that the user sees its error.
 fn has_hierarchy(path: &Path) -> bool {
     if path.ends_with("hiera.yaml") {
         return true;

@@ -135,7 +135,7 @@ fn unnamed_tree(search: &Search<'_>, setup: &TreeSetup) -> Option<Result<Found, 
     match Found::search(here, may_go_up, search.listing).transpose() {
         None | Some(Err(_)) if setup.may_lack_hierarchy => Some(Ok(Found::of_code(here))),
         Some(Ok(found)) if is_beside_site && found.is_for_tests => None,
-        // Several trees elsewhere do not hide another site where the user is.
+        // The error says that there are several trees. Ignore it if another site was found, or if none of them is below the user.
         Some(Err(_)) if is_beside_site || matches!(below(), Ok(None)) => None,
         None if may_go_up => code::around(here, setup.manifest.as_deref()).map(Ok),
         None if is_beside_site => None,
@@ -237,7 +237,7 @@ impl Found {
         found.datadir.is_some().then_some(found)
     }
 
-    /// Sets the options that are not given.
+    /// Sets the layers in the options. The other options are set only if they are not given.
     pub(crate) fn add_to(&self, options: &mut TreeSetup) {
         options.config.clone_from(&self.config);
         options.global_config.clone_from(&self.global_config);
@@ -356,7 +356,7 @@ impl Found {
             if !names.is_empty() && config.is_none() || is_global && (!names.is_empty() || has_code)
             {
                 return Some(Self {
-                    // Left unset, each host chooses its environment.
+                    // With `production` there, leave this unset, so that each host chooses its environment. Otherwise take the first.
                     environment: names.first().filter(|_| !has_default).cloned(),
                     environmentpath: Some(base),
                     global_config: config,
@@ -380,12 +380,12 @@ fn nearest(directory: &Path, top: &Path) -> Option<Found> {
     let steps = real(directory).strip_prefix(real(top)).map_or(0, |rest| rest.iter().count());
     let mut current = directory.to_owned();
     for step in 0..=steps {
-        // A user below a module of a control repository means the site.
+        // Skip a module on the way up: a user who works inside a module of a control repository means the whole site.
         let is_inner_module = 0 < step && step < steps && candidates::is_module(&real(&current));
         if !is_inner_module && let Some(found) = Found::in_directory(&current) {
             return Some(found);
         }
-        // The `hiera.yaml` above an environment is not its own.
+        // Stop at an environment, because a `hiera.yaml` above it is not its own.
         if is_environment(&current) {
             break;
         }
@@ -404,7 +404,7 @@ fn among_candidates(
         nearby = candidates::below(top, listing);
     }
     let Candidates { all, limit } = nearby;
-    // Repositories of other tools have a `metadata.json` too.
+    // `is_module` accepts a `metadata.json`, which repositories of other tools have too. So also require a sign of Puppet.
     let has_puppet_code = ["manifests", "hiera.yaml", "functions", "types", "lib/puppet"]
         .iter()
         .any(|name| top.join(name).exists());

@@ -16,7 +16,7 @@ use crate::Builder;
 use crate::repository::PuppetSite;
 use crate::repository::settings::HieraSettings;
 
-/// Older hosts get a note.
+/// If the last fetch is older than this, commands print a note.
 const FRESH: Duration = Duration::from_hours(24);
 
 impl PuppetSite<'_> {

@@ -31,7 +31,7 @@ const EXAMPLE: &str = "write one entry for each host, such as `web1.example.com:
 #[derive(Clone)]
 pub(crate) struct ListedHost {
     pub name: String,
-    /// A name with dots has become nested maps.
+    /// Its facts. A name with dots, such as `os.name`, has become nested maps.
     pub facts: Map,
 }
 
@@ -95,7 +95,7 @@ impl PuppetSite<'_> {
 fn parse(file: &SourceFile) -> Result<Vec<ListedHost>, Diagnostics> {
     let document = strata_facts::read_document(file, Flavor::Strict)?.without_duplicates()?;
     if !document.warnings.is_empty() {
-        // For example, the hosts of a second document would be lost.
+        // Warnings count as errors here. For example, the hosts of a second YAML document would be lost.
         let mut errors = Diagnostics::new();
         for warning in document.warnings {
             errors.push(Diagnostic { severity: Severity::Error, ..warning });

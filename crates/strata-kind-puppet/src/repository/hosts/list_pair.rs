@@ -91,7 +91,7 @@ impl PuppetSite<'_> {
             let listed = entry[side].as_ref().or(entry[side.other()].as_ref());
             samples.extend(listed.map(ListedHost::sample));
         }
-        // Both sides would give the same warnings.
+        // Both sides would give the same warnings, so only those of the new side are shown.
         let mut warnings = Diagnostics::new();
         let hosts = self.hosts_of_list(&samples, &mut warnings)?;
         if side == DiffSide::New {

@@ -13,6 +13,7 @@ use crate::samples;
 
 impl PuppetSite<'_> {
     /// Returns the one host that the options describe. If it has only a name and the facts of `--fact`, it is a sample.
+    /// `option` is the command-line option that needs a single host, for the error if several are selected.
     pub fn one_host_or_sample(&self, option: &str) -> Result<OneHost, Diagnostics> {
         match self.host_with_facts(option)? {
             Some(found) => Ok(found),
@@ -23,6 +24,7 @@ impl PuppetSite<'_> {
     /// Whether the one host has no facts but those of the command line or of a sample.
     pub(in crate::repository) fn lacks_facts(&self) -> bool {
         match self.known_hosts() {
+            // `new` is a host that the options add to the site, as `--like` does. If there is one, it is the one host.
             Some(hosts) => hosts.all.is_empty() || hosts.new.as_ref().is_some_and(Facts::is_sample),
             None => self.options.facts.is_none() && self.fetched_hosts_path().is_none(),
         }
@@ -44,7 +46,7 @@ impl PuppetSite<'_> {
             return self.completed_one(fetched, warnings);
         }
         if let Some(sample) = self.sample_named(name)? {
-            // Without facts, the short name could be a host too.
+            // `name` is short for the sample's name, but could be another host. So say which was taken, unless a list names all hosts.
             if sample.label != host_label(name) && !self.has_host_list() {
                 let (name, full) = (one_line(name), one_line(&sample.label));
                 let message = format!("`{name}` stands for `{full}`, which the data names");
@@ -80,7 +82,8 @@ impl PuppetSite<'_> {
 
     /// Turns a sample into a plain host, whose unknown facts are undefined. It keeps the variables that choose files.
     ///
-    /// A sample from `nodes/%{::short_name}.yaml` has that variable, but no certname. The main manifest can compute
+    /// It evaluates both the sample and the plain host, and copies over each variable from the code that differs. For example,
+    /// a sample from `nodes/%{::short_name}.yaml` has that variable, but no certname. The main manifest can compute
     /// its role from `$short_name`, but may fail for a plain host without a certname. So that host is given the role.
     pub(super) fn without_unknowns(&self, sample: Facts) -> Facts {
         if !sample.is_sample() {
@@ -94,6 +97,7 @@ impl PuppetSite<'_> {
         };
         let mut lost = Vec::new();
         for Variable { name, value, source, .. } in of_sample.variables_of(0) {
+            // A name with a dot is a member of a variable, and only whole variables are copied.
             if let (Source::Code(_), Some(value)) = (source, value)
                 && !name.contains('.')
                 && of_host.variable(0, &name).as_ref() != Some(&value)

@@ -81,7 +81,7 @@ impl PuppetSite<'_> {
         let has_sample = |name| samples.iter().any(|sample| sample.label == host_label(name));
         let is_for_new = self.options.like.is_some() || name.is_some_and(|name| !has_sample(name));
         let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
-        // With `--fact role=db`, `role=web` would have a wrong name.
+        // Drop the samples that `--fact` contradicts, unless one is named: with `--fact role=db`, the label `role=web` would be wrong.
         let fits = |sample: &&Sample| name.is_some() || !sample.contradicts(overrides);
         let typed = if is_for_new { Map::default() } else { self.typed_overrides() };
         samples.iter().filter(fits).map(|sample| host_with(&typed, sample)).collect()

@@ -93,7 +93,6 @@ fn new_texts(fix: &Fix) -> Vec<&str> {
     fix.edits.iter().map(|edit| edit.text.as_str()).collect()
 }
 
-/// Lists the data files of a site.
 pub(super) fn files_of(site: &Site) -> HashSet<PathBuf> {
     site.files().map(real).collect()
 }

@@ -153,7 +153,7 @@ impl<'a> Linter<'a> {
     ) -> Result<Site, Diagnostics> {
         let mut tree = version.tree(options, None)?;
         if self.options.makes_fixes() {
-            // An encrypted value can look up the key that is about to be removed.
+            // Decrypt before a fix, because an encrypted value can look up the key that is about to be removed.
             tree = tree.with_decrypt(Arc::new(HieraEyaml::new()));
         }
         Ok(version.builder.site(tree, hosts))
@@ -221,7 +221,7 @@ impl<'a> Linter<'a> {
             if dead.is_empty() {
                 break;
             }
-            // Without hosts, a finding must hold for any host.
+            // Hosts that cannot be read count as none. That is safe: without hosts, a finding must hold for any host.
             let hosts = hosts
                 .get_or_init(|| self.site.read_hosts_quietly(Some(name)).unwrap_or_default().0);
             let options = self.site.setup.in_environment(Some(name));
@@ -247,7 +247,7 @@ fn checked(report: Report, site: Site) -> Checked {
     Checked { sources: Arc::clone(site.sources()), site, report, older: 0 }
 }
 
-/// Reads the hosts, and says what a run does without any.
+/// Reads the hosts, and says what a run does without any. `takes_samples` is whether the run then compiles samples instead.
 fn hosts(
     site: PuppetSite<'_>,
     environment: Option<&str>,

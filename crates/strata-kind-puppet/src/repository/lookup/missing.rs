@@ -20,7 +20,7 @@ pub(super) struct Summary {
 }
 
 impl Summary {
-    /// In a fresh clone, even a single warning with its excerpt would be longer than the answer.
+    /// In a fresh clone, even a single warning is summed up, because with its excerpt it would be longer than the answer.
     pub(super) const fn new(is_fresh_clone: bool) -> Self {
         Self { threshold: if is_fresh_clone { 1 } else { 2 }, is_given: Cell::new(false) }
     }
@@ -63,7 +63,7 @@ fn summary(
     let mut variables: BTreeSet<_> =
         undefined.iter().map(|variable| short_name(variable).to_owned()).collect();
     if let Some(fleet) = judge {
-        // What looks like a token in the data may be a part of a secret.
+        // Name only the variables of levels: text that looks like a token in the data may be part of a secret.
         variables.retain(|name| {
             fleet.variables().into_iter().any(|variable| short_name(variable) == name)
         });

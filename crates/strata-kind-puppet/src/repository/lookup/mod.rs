@@ -28,7 +28,7 @@ struct HieraHost<'h> {
     host: Host<'h>,
     /// Marks the secrets that a lookup does not know. A plain lookup prints them, as Puppet does.
     judge: Option<&'h Fleet>,
-    /// For a host without facts.
+    /// Sums up the warnings in one, if the host has no facts.
     summary: Option<Summary>,
 }
 
@@ -73,7 +73,7 @@ pub(super) fn look_up(
     if answers.lacks_keys(request) && answers.unread_levels.is_empty() {
         let key = &answers.keys[0].key;
         answers.siblings = host.host.sibling_keys(key).unwrap_or_default();
-        // The code can say why a parameter is missing, and the levels why a member is.
+        // Build a fleet to explain the miss: the code can say why a parameter is missing, and the levels why a member is.
         if judge.is_none() && (!key.segments().is_empty() || key.as_str().contains("::")) {
             answers.fleet = site.fleet_of_one(facts).ok().map(|fleet| Arc::new(fleet) as _);
         }

@@ -274,7 +274,7 @@ fn is_same(OldAndNew { old, new }: &OldAndNew<Dependencies>, name: &str) -> bool
     old.module(name).zip(new.module(name)).is_some_and(|(old, new)| old.is_same(new))
 }
 
-/// A submodule is an empty directory until it is checked out.
+/// Whether a directory has anything in it. Its existence is not enough: a git submodule is empty until it is checked out.
 fn has_entries(files: &dyn Files, directory: &str) -> bool {
     !matches!(files.list(directory, Entries::All).map(Option::unwrap_or_default).as_deref(), Ok([]))
 }

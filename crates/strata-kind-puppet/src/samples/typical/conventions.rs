@@ -45,7 +45,7 @@ pub(super) struct Conventions<'s> {
     pub matrix: Vec<(String, String)>,
     pub agent: Agent,
     fact_sets: BTreeMap<String, FactSet>,
-    /// The likeliest comes first.
+    /// The operating systems that hosts may run, the likeliest first.
     systems: Vec<System>,
     /// Caches the facts of each system.
     machines: Mutex<BTreeMap<Option<System>, Map>>,
@@ -60,7 +60,7 @@ impl<'s> Conventions<'s> {
         let mut files = BTreeMap::new();
         let mut roles = Vec::new();
         for site in &sites {
-            // Workers would read it on one core.
+            // Read the code now, on all cores. A first use inside a worker would have only one.
             site.code.read();
             files.extend(paths::matches(&site.tree));
             roles.extend(roles::of_tree(&site.tree, site.code.environment()));
@@ -130,7 +130,7 @@ impl<'s> Conventions<'s> {
                 && host.system.as_ref().is_some_and(|system| runs(set, system))
         });
         if let Some((_, set)) = own.or(paired) {
-            // The certificate of any other set would give the host a foreign role.
+            // Take the certificate only from the host's own set or that of its role. Any other would give it a foreign role.
             host.facts = merged(&set.trusted, &host.facts);
         }
         if let Some((name, set)) = own.or(paired).or(usual) {
@@ -245,7 +245,7 @@ fn agent_of(sites: &[&Site]) -> Agent {
     if has_dialect(Dialect::Puppet7) {
         return Agent::Puppet7;
     }
-    // If a path has a legacy fact, either the guess is wrong, or the site has asked for such facts.
+    // A path with a legacy fact contradicts a guessed Puppet 8: either the guess is wrong, or the site has asked for such facts.
     let is_contradicted = sites.iter().any(|site| {
         let levels = site.hierarchy.levels.iter().filter(|level| !level.layer().is_module());
         let mut variables = levels.flat_map(|level| &level.tokens().variables);
@@ -263,7 +263,6 @@ fn runs(set: &FactSet, system: &System) -> bool {
     value_at(&set.facts, "os.name").and_then(Value::as_str) == Some(system.name)
 }
 
-/// Whether a data file lists classes.
 pub(super) fn lists_classes(site: &Site, data: &Map) -> bool {
     site.code.keys_of_classes().any(|key| data.get(Key::new(key)).is_some())
 }
@@ -279,7 +278,7 @@ fn choices(
     let mut values: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     let mut telling = BTreeSet::new();
     for (path, assignments) in files {
-        // The site of a single sample has not read all files, and the result must not depend on that.
+        // Read the file from the tree, not the index. The index of a single sample lacks files, and the result must not depend on that.
         let reader = site.hierarchy.levels.iter().find_map(Level::reader);
         let has_classes =
             site.tree.data_file(path, reader).is_some_and(|file| lists_classes(site, file.map()));

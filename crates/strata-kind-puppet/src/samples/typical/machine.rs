@@ -14,7 +14,7 @@ use super::System;
 use crate::legacy_facts::is_legacy;
 use strata_site::model::sample::known::{merged, steps, value_at, with_value};
 
-/// A test makes sure that the file parses.
+/// The sections of `machines.yaml`. A test makes sure that the file parses.
 static MACHINES: LazyLock<Map> =
     LazyLock::new(|| Facts::parse(include_str!("machines.yaml")).unwrap_or_default().values);
 
@@ -29,7 +29,7 @@ pub(super) enum Agent {
 }
 
 impl Agent {
-    /// Leaves out the facts that it does not send.
+    /// Leaves out the facts that this agent does not send.
     pub(super) fn sent(self, facts: Map) -> Map {
         if self != Self::Puppet8 {
             return facts;
@@ -45,7 +45,7 @@ impl Agent {
 /// All facts of a typical host. A custom fact that it lacks is unknown.
 pub(super) struct TypicalFacts {
     pub values: Map,
-    /// The facts that have all their entries.
+    /// The facts of the machine. They count as complete, so a member that they lack is undefined rather than unknown.
     pub machine: Map,
     /// The dotted names of what is taken to be unset.
     pub unset: Arc<BTreeSet<String>>,

@@ -19,7 +19,7 @@ const MAX_LENGTH: usize = 253;
 pub(super) struct HostNames<'e> {
     /// The node definitions of each version of the code.
     nodes: Vec<Nodes<'e>>,
-    /// The most common comes first.
+    /// The domains of the site's hosts, the most common first.
     domains: Vec<String>,
     /// The first parts of the names that have samples of their own.
     taken: BTreeSet<String>,
@@ -158,7 +158,7 @@ fn examples_of(pattern: &Hir) -> Vec<String> {
     match pattern.kind() {
         HirKind::Empty | HirKind::Look(_) => vec![String::new()],
         HirKind::Literal(bytes) => vec![String::from_utf8_lossy(&bytes.0).into_owned()],
-        // People often leave the dots of a domain unescaped.
+        // A class that has a dot is usually the wildcard `.`. Take it as a dot, because people often leave those of a domain unescaped.
         HirKind::Class(class) if has(class, '.') => vec![".".to_owned()],
         HirKind::Class(class) => characters(class),
         HirKind::Capture(group) => examples_of(&group.sub),

@@ -181,7 +181,7 @@ impl Conventions<'_> {
         longest_in(first_part(&host.name), all).cloned()
     }
 
-    /// If `clusters/alpha/roles` has only `db.yaml`, a host of that cluster is probably a database.
+    /// Guesses a role from the files that fit the host. If `clusters/alpha/roles` has only `db.yaml`, that cluster's hosts get `db`.
     fn role_of_neighbors(&self, host: &TypicalHost) -> Option<String> {
         let mut by_variables: BTreeMap<Vec<&str>, BTreeSet<&String>> = BTreeMap::new();
         for assignments in self.files.values().filter(|assignments| assignments.len() > 1) {
@@ -201,7 +201,7 @@ impl Conventions<'_> {
         let code = self.newest().code.environment();
         let of_role = role.and_then(|name| self.role_named(name)?.node.clone());
         let node = of_role.or_else(|| self.node_that_sets(&host.variables));
-        // A definition that comes or goes has a sample of its own, which shows that in one line.
+        // Skip a definition that only one version has. It has a sample of its own, which shows that change in one line.
         host.node = node.filter(|node| self.names.is_in_all_versions(node));
         if code.nodes().any(|node| node.to_string() != "default") {
             host.assumptions.insert(Assumption::Classes);
@@ -238,6 +238,7 @@ impl Conventions<'_> {
     }
 
     /// Sets the variables for the role, and those whose values are in the host's name.
+    /// Unless the host `lacks_classes`, it takes from the name only the variables that the main manifest may set.
     fn add_variables(&self, host: &mut TypicalHost, role: Option<&str>, lacks_classes: bool) {
         let code = self.newest().code.environment();
         let of_node = self.roles.iter().find(|role| role.node.is_some() && role.node == host.node);

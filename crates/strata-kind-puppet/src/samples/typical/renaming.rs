@@ -7,7 +7,7 @@ use super::names::{domain_of, examples, first_part};
 use super::{TypicalHost, with_facts_of_name};
 use crate::samples::matching_node;
 
-/// The examples of a node definition that are joined with those of a test.
+/// How many example names of a node definition are combined with those of the branch's pattern.
 const MAX_NODE_EXAMPLES: usize = 2;
 
 impl TypicalHost {

@@ -14,7 +14,7 @@ use crate::samples::systems;
 /// The weight of a data file's name. A mention in code has the weight 1.
 const VOTES_OF_A_NAME: usize = 5;
 
-/// A large repository says the same in some of its files as in all.
+/// The most manifests that vote. In a large repository, some of the files say the same as all.
 const MAX_FILES: usize = 600;
 
 const TOOLS: [(&str, &str); 6] = [
@@ -54,7 +54,7 @@ pub(super) fn ranked_systems(site: &Site, file_names: &[String]) -> Vec<System> 
         }
     }
 
-    // Code for Unix seldom names its system, while code for Windows does.
+    // Code for Unix seldom names its system, while code for Windows does. So Windows must outvote the files with Unix paths.
     votes.of_families.retain(|family, count| *family != "windows" || *count > with_unix_paths);
 
     let mut all: Vec<_> = System::all().map(|system| votes.with_likely_release(&system)).collect();
