@@ -66,14 +66,14 @@ impl Kind for AnsibleKind {
 /// Returns the highest directory with a sign of Ansible, at or below the nearest place that has any.
 fn home(search: &Search<'_>) -> Option<PathBuf> {
     let tops = search.directories();
-    // Inside `roles` or `inventories/live`, the project is further up.
+    // The user may be inside `roles` or `inventories/live`. So take the nearest `ansible.cfg`, or else the highest directory with a sign.
     let around = tops.iter().find(|top| search.listing.directory(top).has("ansible.cfg"));
     let is_home = |top: &&PathBuf| has_sign(top, &search.listing.directory(top), search.listing);
     let home = match around.or_else(|| tops.iter().rfind(is_home)) {
         Some(home) => home.clone(),
         None => tops.iter().find_map(|top| highest_below(top, search.listing))?,
     };
-    // Stray variables make no site, and an empty one must not make a command fail for the other sites.
+    // Stray variables make no site, and an empty one must not fail a command for the other sites. So in doubt, require hosts or errors.
     let is_certain =
         search.earlier.is_empty() && search.listing.directory(&home).has("ansible.cfg");
     (is_certain || has_hosts_or_errors(&home)).then_some(home)
@@ -106,7 +106,7 @@ fn has_sign(path: &Path, directory: &Directory, listing: &Listing) -> bool {
     let has_file = |stems: &[&str]| {
         directory.files.iter().any(|file| stems.contains(&file.split('.').next().unwrap_or(file)))
     };
-    // A collection or a role has no hosts of its own.
+    // A collection or a role has no hosts of its own, so it is not a project even if it has one of the signs.
     let is_library = directory.has("galaxy.yml") || directory.has("meta") && directory.has("tasks");
     let has_own_sign =
         ["ansible.cfg", "group_vars", "host_vars"].iter().any(|name| directory.has(name))

@@ -16,7 +16,7 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
     if let Some(form) = fleet.form::<AnsibleForm>() {
         lint.report.findings.extend(check(form));
         lint.report.notices.extend(form.project.note_of_encrypted_files());
-        // The findings say more than a warning about broken files.
+        // Skip the warning about broken files, because the findings about those files say more.
         for note in form.project.notes() {
             if note.code != "ansible-unread" || note.severity == Severity::Note {
                 lint.report.notices.push(note);

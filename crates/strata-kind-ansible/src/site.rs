@@ -21,7 +21,7 @@ use crate::{ABOUT, fleet_of, listed_hosts_of, read_project};
 pub(crate) struct AnsibleSite {
     pub layout: Layout,
     pub selection: Selection,
-    /// A pipe gives its password only once.
+    /// The passwords, facts and variables of the command line. They are read only once, because a pipe gives its password only once.
     given: OnceLock<Result<Given, Diagnostics>>,
 }
 
@@ -49,7 +49,7 @@ impl AnsibleSite {
         if project.errors().has_errors() {
             return Err(project.errors().clone());
         }
-        // A role that `--role` names may be behind a computed name.
+        // The outline lacks the roles behind computed names. So read the whole project before refusing a `--role`.
         if self.check_selection(&project).is_err() {
             self.check_selection(&Project::read(site.working_tree(), Arc::default(), &layout))?;
         }
@@ -110,7 +110,7 @@ impl SiteKind for AnsibleSite {
         Ok(fleet_of(read_project(&layout, reading), &self.selection, reading, hosts))
     }
 
-    /// Tasks and templates count too, so that an editor shows their errors.
+    /// Picks the paths that Ansible reads. Tasks and templates count too, so that an editor shows their errors.
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
         let project = read_project(&self.layout, &reading(&site.working_tree(), &Arc::default()));
         let here = site.files().identity(".");

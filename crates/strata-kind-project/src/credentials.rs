@@ -82,14 +82,14 @@ fn data_path(reference: &Reference, template: &str) -> Option<(Vec<Key>, Range<u
     let is_in_name = |c: char| c.is_alphanumeric() || c == '_';
     match reference {
         Reference::Variable { name, field, range } if name.as_str() == Some("Data") => {
-            // The reference ends after its first field.
+            // `range` ends after the first field, so read the further fields from the text.
             let rest = template[range.end..].split(|c| !is_in_name(c) && c != '.').next()?;
             let mut path = vec![(*field)?];
             path.extend(rest.split('.').filter(|name| !name.is_empty()).map(Key::new));
             Some((path, range.clone()))
         }
         Reference::Call { name, argument, range } if name.as_str() == Some("lookup") => {
-            // GJSON has wildcards and queries too. All that is below the names before them counts.
+            // GJSON has wildcards and queries too. Cut the path before the first one, so that all data below that point counts.
             let names = (*argument)?.as_str()?.strip_prefix("data.")?.split('.');
             let literal = names.take_while(|name| !name.contains(['*', '?', '#', '@', '|', '\\']));
             Some((literal.map(Key::new).collect(), range.clone()))

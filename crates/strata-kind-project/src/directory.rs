@@ -33,7 +33,7 @@ impl Directory {
         let mut listings = self.listings.lock().unwrap_or_else(PoisonError::into_inner);
         let mut directory = join(&self.path, ".");
         for name in path.split('/') {
-            // A directory that may be entered but not listed is not an error for `strata compile`.
+            // Ignore a failed listing: a directory that may be entered but not listed is not an error for `strata compile`.
             let list =
                 || self.files.list(&directory, Entries::Files).ok().flatten().unwrap_or_default();
             let names = listings.entry(directory.clone()).or_insert_with(list);
@@ -59,7 +59,7 @@ impl Files for Directory {
             let error = FileError::new(Cause::Configuration, "its path has a symbolic link");
             return Err(error.with_help("replace the link with a copy of its target"));
         }
-        // `--verbose` lists it, and a diff checks that git has it.
+        // Record the file's name, so that `--verbose` lists it, and a diff checks that git has it.
         self.sources.add_name(whole);
         Ok(Some(contents))
     }

@@ -99,7 +99,7 @@ pub(super) fn read(
     let (choices, results): (Vec<_>, Vec<_>) = parallel::map(hosts, |host| {
         let (result, reports) = resolve(&document, host, reading.now);
         let mut choices: Vec<_> = reports.iter().map(|report| choice(report, &sections)).collect();
-        // An error ends the search.
+        // An error ends the search, so the remaining entries have no report.
         choices.resize(entries, Choice::NotSearched);
         (lowest_first(base.clone(), choices, takes_first), result)
     })
@@ -133,7 +133,7 @@ pub(super) fn read(
     })
 }
 
-/// In a deep merge the last entry of `order` wins. Otherwise the first one that matches does.
+/// Orders the items of `order` from lowest to highest. In a deep merge the last entry wins. With `takes_first`, the first match does.
 fn lowest_first<T>(base: T, mut of_entries: Vec<T>, takes_first: bool) -> Vec<T> {
     if takes_first {
         of_entries.reverse();

@@ -95,7 +95,7 @@ impl ProjectSite {
     }
 }
 
-/// Adds a note at the top of the file if it leaves out any evaluation.
+/// Lints a file of HCL, with the catalogs of the hosts. Adds a note at the top of the file if it leaves out any evaluation.
 fn findings_with_catalogs(site: &OpenSite, fleet: &LayeredFleet, path: &Path) -> Vec<Diagnostic> {
     let is_too_large = fleet.hosts().len() > MAX_EVALUATED_HOSTS;
     let mut report = if is_too_large {
@@ -116,7 +116,7 @@ fn findings_with_catalogs(site: &OpenSite, fleet: &LayeredFleet, path: &Path) ->
     site.only_in(path, report.findings)
 }
 
-/// Each block `variable` keeps its place and its errors. All other bytes become spaces.
+/// Files whose HCL has only its `variable` blocks. Each keeps its place and its errors, because all other bytes become spaces.
 struct VariablesOnly(Arc<dyn Files>);
 
 impl Files for VariablesOnly {
@@ -130,7 +130,7 @@ impl Files for VariablesOnly {
         let mut kept: Vec<u8> =
             text.bytes().map(|byte| if byte == b'\n' { byte } else { b' ' }).collect();
         let tree = parse_body(text);
-        // After a missing `}`, a variable seems to be inside another block.
+        // Search at any depth, because after a missing `}` a variable seems to be inside another block.
         for block in tree.root().descendants().filter_map(Block::cast) {
             if block.block_type() == "variable" {
                 kept[block.range()].copy_from_slice(text[block.range()].as_bytes());

@@ -123,7 +123,7 @@ fn all_below(directory: &Path) -> Vec<Project> {
     let pattern = join(&strata_files::escape_glob(&top), PATTERN);
     let mut found = Vec::new();
     for path in files.glob(&pattern).unwrap_or_default() {
-        // Opening a named pipe would take its content from the command that is to read it.
+        // Read only regular files. Opening a named pipe would take its content from the command that is to read it.
         if !Path::new(&path).is_file() {
             continue;
         }
@@ -191,7 +191,7 @@ fn project(files: &dyn Files, top: &str, path: &str) -> Option<Project> {
     let text =
         strata_codec::decode(path, files.read(&join(top, path), MAX_BYTES).ok()??.into_vec())
             .ok()?;
-    // Most files are facts, which take long to parse.
+    // Look for a telling word before parsing, because most files are facts, which take long to parse.
     if !text.contains("layers") && !text.contains("overrides") && !text.contains("hierarchy") {
         return None;
     }

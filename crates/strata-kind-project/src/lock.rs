@@ -40,7 +40,7 @@ pub struct LockUpdate {
 }
 
 impl<'l> ModuleLocker<'l> {
-    /// It may write, but does not update.
+    /// Creates a locker that may write the lock file, but keeps the pinned commits.
     pub fn new(root_module: &Path, cache: &'l Cache, servers: &'l Servers) -> Self {
         let root_module = root_module.to_owned();
         Self { updates: false, may_write: true, root_module, cache, servers }
@@ -137,7 +137,7 @@ impl<'l> ModuleLocker<'l> {
     }
 }
 
-/// `before` is the content that the file must still have.
+/// Writes the lock file, or removes it if it pins nothing. `before` is the content that the file must still have.
 fn write(path: &Path, before: Option<&[u8]>, lock: &Lock) -> Result<(), Failure> {
     if lock.commits.is_empty() {
         return fs::remove_file(path).map_err(|error| cannot("remove", path, &error));

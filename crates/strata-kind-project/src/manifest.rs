@@ -31,7 +31,7 @@ const DATA_FILES: &str = "*.{yaml,yml,json}";
 
 /// One host, before the files have their ids.
 struct Resolution {
-    /// For each level.
+    /// The path of the host's file at each level. `None` if its facts do not give one.
     paths: Vec<Option<String>>,
     result: Result<Arc<Resolved>, Diagnostics>,
 }
@@ -42,7 +42,7 @@ struct Layers<'l> {
     rules: &'l [LayerRule],
     directory: &'l Directory,
     all: Vec<Layer>,
-    /// By path. `None` if the file does not exist.
+    /// The id of each file, by its path. `None` if the file does not exist.
     ids: HashMap<String, Option<LayerId>>,
 }
 
@@ -250,7 +250,7 @@ impl Layers<'_> {
     ///
     /// Beside the configuration, a data file may be for anything. So there, only the directories of the levels count.
     fn add_unread(&mut self, manifest: &str, has_own_directory: bool) -> Vec<String> {
-        // A directory that cannot be listed fails the hosts that read it.
+        // Ignore errors here, because a directory that cannot be listed already fails the hosts that read it.
         let glob = |pattern: &str| self.directory.glob(pattern).unwrap_or_default();
         let mut others = BTreeSet::new();
         if has_own_directory {

@@ -44,7 +44,7 @@ pub struct OpenProject<'s> {
 }
 
 impl<'s> OpenProject<'s> {
-    /// Without a manifest there are no layers.
+    /// Reads the configuration, the manifest and the vars file. Without a manifest there are no layers.
     pub fn read(
         files: &dyn ProjectFiles,
         root_module: &Path,

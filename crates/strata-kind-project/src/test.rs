@@ -83,7 +83,7 @@ impl Compiled<'_> {
             if !is_wanted(resource) {
                 continue;
             }
-            // The outputs come after the catalog's resources.
+            // The outputs come after the catalog's resources, so this is `None` for an output.
             let declared = catalog.resources.get(at);
             let attributes = self.attributes(resource).map_values(|_, entry| {
                 if resource.is_opaque(entry.key) { Value::dynamic() } else { entry.value.clone() }

@@ -34,7 +34,7 @@ pub(crate) fn find(search: &Search<'_>, tree: &TreeOptions) -> Option<ProjectSit
     let directory = [home, &settings.directory]
         .into_iter()
         .find(|directory| is_root_module(directory, has_hosts))?;
-    // Leaving out layers that nobody has named would give wrong values.
+    // Give up if a manifest is near, although nobody has named it: leaving out its layers would give wrong values.
     if !manifests_for(directory).is_empty() || has_rival(search, tree) {
         return None;
     }

@@ -13,7 +13,7 @@ pub(crate) fn find(fleet: &LayeredFleet) -> EncryptedKeys {
     for source in fleet.table.layers.iter().filter_map(|layer| layer.source.as_ref()) {
         keys.add_file(source.name(), source.text());
     }
-    // The fleet has read only the files of the selected environments.
+    // The fleet has read only the files of the selected environments, so read those of the others here.
     let paths: BTreeSet<_> = fleet.site_hosts.iter().flat_map(files_of_environment).collect();
     for path in paths {
         if !fleet.by_file.contains_key(path)

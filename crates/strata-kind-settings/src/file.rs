@@ -49,7 +49,7 @@ impl Utf16 {
     }
 }
 
-/// Spring reads properties as Latin-1. It would take UTF-16 for that too, and find none of its keys.
+/// Whether a `.properties` file needs decoding as Latin-1, which Spring reads. UTF-16 is left out: Spring would find no key in it.
 pub(super) fn is_latin_1_text(bytes: &[u8]) -> bool {
     str::from_utf8(bytes).is_err() && Encoding::for_bom(bytes).is_none()
 }
@@ -187,7 +187,7 @@ fn check_tags(
 
 /// Locates the values that have a custom tag.
 fn custom_tags(file: &SourceFile) -> Vec<Span> {
-    // Finding the tags takes a second pass, so most files should do without.
+    // Finding the tags takes a second pass, so skip it unless some `!` may start a tag.
     let text = file.text();
     let may_start_tag = |(at, _): (usize, &str)| {
         text[..at].ends_with([' ', '\t', '\n', '[', ','])
@@ -215,7 +215,7 @@ fn secrets(
             matches!(leaf.kind(), Kind::Capsule(_)).then(|| of_hcl(leaf).marked(Marks::SENSITIVE))
         }),
     };
-    // Someone has typed these in by hand, and meant them as secrets.
+    // Also mark the plain values that the file's rule wants encrypted. Someone has typed them in by hand, and meant them as secrets.
     let exposed = exposed_values(map);
     let hide = |leaf: &Value| {
         exposed.contains(&leaf.origin()).then(|| leaf.clone().marked(Marks::SENSITIVE))
@@ -231,7 +231,7 @@ fn decrypted(file: &SourceFile, sops: &dyn DecryptSops) -> Result<Value, Diagnos
         let message = format!("`{name}` cannot be decrypted: {}", error.message);
         Diagnostic { hint: error.hint, ..Diagnostic::error("sops-decrypt", message) }
     })?;
-    // The errors of the reader would quote the plain text.
+    // Discard the errors of the reader, because they would quote the plain text.
     let text = std::str::from_utf8(&plain).unwrap_or_default();
     let document = json::read_like_yaml(
         &SourceFile::without_place(name, text.into()),
@@ -269,7 +269,7 @@ fn in_places_of(encrypted: &Value, plain: &Value) -> Value {
         }
         _ => None,
     };
-    // If the shapes differ, all of the value is secret. Its maps must still merge.
+    // If the shapes differ, all of the value is secret. Mark only its leaves, so that its maps still merge.
     let hidden = || {
         let hide = |leaf: &Value| leaf.clone().at(encrypted.origin()).marked(Marks::SENSITIVE);
         plain.map_leaves(|leaf| Some(hide(leaf)))

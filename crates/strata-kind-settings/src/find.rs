@@ -65,7 +65,7 @@ impl Kind for SettingsKind {
             }
         }
         let Some((site, bases)) = found else { return Ok(None) };
-        // The layers of a project often have such names, and mean something else.
+        // Give up if there is a project that no site file names. Its layers often have such names, and mean something else.
         if search.earlier.is_empty() && tree.kind.is_none() && search.has_unnamed_site() {
             return Ok(None);
         }

@@ -19,7 +19,6 @@ use crate::{Convention, file, table};
 
 const FILES: &str = "files";
 
-/// Describes plain settings.
 pub(crate) const ABOUT: &About = &About {
     name: "settings",
     title: "the plain settings",
@@ -41,7 +40,7 @@ pub(crate) struct SettingsForm {
     /// For each layer, what its reader has noticed. Only `lint` shows that.
     pub warnings: Vec<Diagnostics>,
     pub loose_keys: LooseKeys,
-    /// For each environment.
+    /// For each environment, the reasons why its values may differ in a real run.
     pub doubts: Vec<HostDoubts>,
 }
 
@@ -74,7 +73,7 @@ impl Form for SettingsForm {
         crate::encrypted_keys::find(fleet)
     }
 
-    /// The name of a placeholder may show its filling to be a secret.
+    /// Passes each filled placeholder to the filter, because a name such as `${db.password}` shows its filling to be a secret.
     fn add_secrets(&self, filter: &mut PublishingFilter) {
         for placeholder in self.doubts.iter().flat_map(|host| &host.placeholders) {
             if let Some(filling) = &placeholder.filling {

@@ -8,7 +8,7 @@ use strata_site::layers::Layer;
 use crate::Convention;
 use crate::conventions::SectionsByFile;
 
-/// The files that a table has read. Their origins belong to one `SourceMap`, which the next table must use too.
+/// The files that `table::read` has parsed. Their origins belong to one `SourceMap`, so both revisions must be read with that map.
 #[derive(Default)]
 pub(crate) struct ParsedFiles {
     /// The files that are one layer each, with their warnings.

@@ -13,7 +13,6 @@ pub(crate) fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// Lists the names in a directory.
 pub(crate) fn list(files: &dyn Files, directory: &str, entries: Entries) -> Vec<String> {
     files.list(directory, entries).ok().flatten().unwrap_or_default()
 }

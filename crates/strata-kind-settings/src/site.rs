@@ -170,6 +170,7 @@ impl Editor for PlainSite {
 
 impl Follower for PlainSite {}
 
+/// Whether a path is a template, the schema or the `Chart.yaml` of a chart.
 fn is_of_chart(path: &Path) -> bool {
     const OF_CHART: [&str; 3] = ["templates", "values.schema.json", CHART_FILE];
     path.ancestors().any(|part| {
@@ -177,6 +178,7 @@ fn is_of_chart(path: &Path) -> bool {
     })
 }
 
+/// Whether the version `files` has an environment: it does not if it lacks the last layer, which the working tree has.
 fn has_host_in(site: &OpenSite, host: &Facts, files: &dyn Files) -> bool {
     let own = files_of_environment(host).pop();
     own.is_none_or(|file| files.exists(file) || !site.files().exists(file))

@@ -47,7 +47,7 @@ pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
         }
     });
     warnings.sort_by_key(|warning| warning.primary.as_ref().map(|label| label.span));
-    // An alias repeats its anchor.
+    // An alias repeats the warning of its anchor.
     warnings.dedup();
     warnings
 }

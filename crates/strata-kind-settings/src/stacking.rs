@@ -29,7 +29,7 @@ pub(crate) struct Neighbors<'h> {
     named: BTreeMap<(&'h str, &'h str), Vec<&'h str>>,
     /// The files of all environments.
     placed: BTreeSet<String>,
-    /// By their directory.
+    /// The strays of each directory that was searched so far.
     strays: BTreeMap<String, Vec<String>>,
 }
 
@@ -139,7 +139,7 @@ impl<'h> Neighbors<'h> {
                     strays.push(file);
                 }
             }
-            // Most directories have none, and need not wait for git.
+            // Ask git only if there are strays. Most directories have none, and need not wait for it.
             if !strays.is_empty() {
                 let visible = WithoutIgnored::new(self.files, directory);
                 strays.retain(|file| visible.exists(file));

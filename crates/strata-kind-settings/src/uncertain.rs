@@ -70,7 +70,7 @@ impl HostDoubts {
             let error = unknown(key, "Ruby computes it when Rails starts", *origin);
             doubts.push(Doubt::of_run("Ruby".to_owned(), error));
         }
-        // A scalar or a list replaces the defaults of a subchart, whatever they are.
+        // A scalar or a list replaces the defaults of a subchart, whatever they are. So an absent subchart puts only other values in doubt.
         let takes_defaults =
             |value: &Value| value.as_map().is_some() || value.is_null() && !value.contains_marks();
         if value.as_ref().is_none_or(takes_defaults) {

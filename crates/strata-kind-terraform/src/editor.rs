@@ -188,7 +188,6 @@ fn identity_in(site: &OpenSite, file: &Path) -> String {
     site.files().identity(&written)
 }
 
-/// Whether a file has code, by its name.
 fn is_code(path: &Path) -> bool {
     path.file_name().is_some_and(|name| Listing::is_code(&name.to_string_lossy()))
 }

@@ -32,7 +32,7 @@ const VARS: &str = "vars";
 const WORKSPACE: &str = "workspace";
 const ENVIRONMENT: &str = "env";
 
-/// The lowest first.
+/// The kinds of variable file, from the lowest precedence to the highest.
 const KINDS: [&str; 6] = {
     let [default, main, automatic, option] = VariableFile::KINDS;
     [default, VariableFile::INPUTS, main, automatic, option, VariableFile::CODE]
@@ -71,11 +71,11 @@ const RULES: Rules = Rules {
     ..Rules::PLAIN
 };
 
-/// What only stacks have.
+/// The data that a fleet of stacks keeps beside its table of layers.
 pub(crate) struct Stacks {
     pub checkout: Checkout,
     wants_settings_in_code: bool,
-    /// For each host.
+    /// For each host, the members of objects that Terraform drops, because the type of their variable lacks them.
     pub dropped: Vec<Vec<DroppedMember>>,
     /// For each host, its unknown variables, locals and calls by their addresses. Finding them takes an evaluation.
     unknown_items: Vec<OnceLock<HashMap<String, UnknownItem>>>,
@@ -151,7 +151,7 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
         for file in data.iter().flat_map(|stack| &stack.files) {
             let level = free
                 + levels[free..].partition_point(|level| rank(&level.template) < rank(file.kind));
-            // A file of Terragrunt, or one with locals, can give each stack other values.
+            // A file of Terragrunt, or one with locals, can give each stack other values. So the values are part of a layer's identity.
             let identity =
                 (file.source.name().to_owned(), file.kind, Value::object(file.values.clone()));
             let id = *ids.entry(identity).or_insert_with(|| {
@@ -172,7 +172,7 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
             keys.entry(*name).or_insert_with(|| RootKey::new(*name));
         }
         choices.push(own);
-        // The root modules of stacks differ in their variables.
+        // The root modules of stacks differ in their variables, so each host has its own list of declared keys.
         host_rules.push(data.as_ref().map_or_default(|data| HostRules {
             declared: Some(data.variables.iter().map(|variable| variable.name).collect()),
             computed: data.unknown.clone(),
@@ -253,7 +253,7 @@ impl Stacks {
         for item in self.evaluate(host, Module::items).unwrap_or_default() {
             for path in item.unknown_paths() {
                 let causes = item.causes(path);
-                // The argument of a call is a key too.
+                // The argument of a call, such as `module.net.cidr`, is a key too. So record the causes under that address as well.
                 let argument = path.first().map(|step| format!("{}.{step}", item.address));
                 for address in argument.into_iter().chain([item.address.clone()]) {
                     let new = UnknownItem { span: item.span, causes: BTreeSet::new() };
@@ -280,7 +280,7 @@ impl Stacks {
         let trail = trail_of(None, &secrets);
         let evaluate = || self.evaluate(&fleet.hosts[host as usize], Module::settings_in_code);
         let settings = follow(&trail, evaluate).unwrap_or_default();
-        // The settings have new origins, so only their texts tell.
+        // This evaluation gives the settings new origins, so recognize the copies by their text.
         let lines: HashSet<_> = trail.lines().into_iter().filter_map(|found| found.line).collect();
         let mut paths = Vec::new();
         for (path, leaf) in Value::map(settings).leaves() {
@@ -327,7 +327,7 @@ impl Form for Stacks {
         keys
     }
 
-    /// The result is empty if the stack does not load, or does not call the module.
+    /// Evaluates a name in each instance of its module. The result is empty if the stack does not load, or does not call the module.
     fn evaluate_name(&self, name: &NamedValue<'_>) -> Vec<State> {
         let evaluate = |module: &mut Module, scope: &Scope<'_>| {
             module.values_in(|module| name.is_in(module), name.address, scope)

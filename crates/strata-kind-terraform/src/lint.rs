@@ -25,11 +25,11 @@ pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
     lint.add_dead_values();
     if let Some(stacks) = fleet.form::<Stacks>() {
         let findings = &mut lint.report.findings;
-        // People repeat a default on purpose, so that the environments read alike.
+        // People repeat a default on purpose, so that the environments read alike. Report that only if the user selects the rule.
         if !settings.select.contains(&Rule::Redundant) {
             findings.retain(|finding| finding.code != Rule::Redundant.code());
         }
-        // A file that the guess puts above another may be an alternative to it.
+        // A file that the guess puts above another may be an alternative to it. So keep `never-wins` only for listed stacks.
         findings.retain(|finding| stacks.are_listed() || finding.code != Rule::NeverWins.code());
         findings.extend(undeclared(fleet, stacks));
         findings.extend(dropped(fleet, stacks));
@@ -112,7 +112,7 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
 
 /// Reports the members of an object that the type of its variable lacks, if all readers of the file drop them.
 fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
-    // Each stack has its own copy of a file, so equal locations have different origins.
+    // Group by location, not by origin: each stack has its own copy of a file, so equal locations have different origins.
     let mut by_place: BTreeMap<(Location, String), (&DroppedMember, Vec<HostId>)> = BTreeMap::new();
     for (host, members) in (0..).zip(&stacks.dropped) {
         for member in members {
@@ -128,7 +128,7 @@ fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
         let mut readers: Vec<_> =
             layers.flat_map(|layer| &fleet.readers[*layer]).copied().collect();
         if !stacks.are_listed() {
-            // The guess may have missed that a stack of another module reads this file.
+            // The guess may have missed that a stack of another module reads this file, so count all such stacks as readers.
             let module = |host: HostId| fleet.variable(host, "facts.directory");
             let all = fleet.all_hosts().into_iter();
             readers.extend(all.filter(|other| module(*other) != module(hosts[0])));

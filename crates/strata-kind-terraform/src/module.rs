@@ -49,7 +49,7 @@ impl SiteKind for Stack {
         Ok(self.compare_in(sides, request, &site.settings)?.into_diff(&self.sources))
     }
 
-    /// The names are paths of variable files.
+    /// Compares the module with two variable files. `names` are their paths.
     fn compare_between(
         &self,
         site: &OpenSite,

@@ -10,7 +10,7 @@ const TOOLS: [&str; 2] = ["terraform", "tofu"];
 
 #[derive(Debug, Default)]
 pub(crate) struct StackSettings {
-    /// Their paths start at the site file.
+    /// The listed stacks. Their paths start at the directory of the site file.
     stacks: Vec<StackDefinition>,
     /// The program that plans the root modules.
     tool: Option<&'static str>,

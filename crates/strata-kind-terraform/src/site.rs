@@ -101,7 +101,7 @@ impl HostSource for StackSite {
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         let FoundStacks { stacks, note, .. } =
             self.find(&site.working_tree(), &self.parsed, site.sources())?;
-        // Beside working stacks, such a stack just fails.
+        // A stack without code is an error of the site only if all stacks are like that. Otherwise, only that stack fails.
         let errors = self.stacks_without_code(&[site.files()]);
         if !errors.is_empty() && errors.len() == stacks.len() {
             return Err(errors);
@@ -121,7 +121,7 @@ impl Follower for StackSite {
         if reach.all_files {
             next.parsed = Arc::default();
         } else if !reach.files.is_empty() {
-            // A file also goes with its directory, or with the target of its link.
+            // A file can also vanish with its directory or with the target of its link, and is then not among `reach.files`.
             let has_changed =
                 |path: &str| reach.files.contains(&real(path)) || !site.files().exists(path);
             let directories: BTreeSet<_> =
@@ -136,7 +136,6 @@ impl Follower for StackSite {
 }
 
 impl StackSite {
-    /// Returns the stacks of a site, or else an error.
     pub(crate) fn of(site: &OpenSite) -> Result<&Self, Diagnostics> {
         let error = || Diagnostic::error("usage", "the site is not a Terraform repository").into();
         site.of_kind().ok_or_else(error)
@@ -149,7 +148,7 @@ impl StackSite {
         reading: &Reading,
         hosts: &Arc<[Facts]>,
     ) -> LayeredFleet {
-        // The modules that were parsed before have their files among the sources of the site.
+        // The cached modules point into the site's own source map, so a reading with another one must parse them again.
         let is_working_tree = Arc::ptr_eq(&reading.sources, site.sources());
         let modules = if is_working_tree { &self.parsed } else { &Arc::default() };
         fleet::fleet_of(self.checkout(&reading.files, modules, &reading.sources), reading, hosts)

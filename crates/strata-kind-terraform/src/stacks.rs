@@ -162,7 +162,7 @@ impl StackSite {
         if names.iter().flatten().any(|name| Listing::is_code(name)) {
             return true;
         }
-        // Terragrunt generates the units below such a file.
+        // A `terragrunt.stack.hcl` in a directory above may generate a unit here.
         while directory != path::parent(directory) {
             directory = path::parent(directory);
             let generator = path::join(directory, "terragrunt.stack.hcl");
@@ -221,7 +221,7 @@ impl StackSite {
         if has_other_stack(&in_scope, CountedStacks::WithBackend) {
             return false;
         }
-        // A module without a backend is not a root if a module elsewhere calls it.
+        // A module without a backend is not a root if a module elsewhere calls it. Only a survey of the whole repository shows that.
         !has_other_stack(&whole_repository, CountedStacks::All)
     }
 

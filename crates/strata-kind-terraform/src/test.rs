@@ -86,7 +86,7 @@ impl TestedCatalog for TestedStack<'_> {
     }
 }
 
-/// `for_each` may have made a URL the key of an instance.
+/// Hides the passwords of URLs in an address, because `for_each` may have made a URL the key of an instance.
 pub(crate) fn without_passwords(address: &str) -> String {
     let mut shown = address.to_owned();
     for password in content::url_passwords(address) {
@@ -99,7 +99,7 @@ fn is_unread_module(item: &Item) -> bool {
     item.has_objects && type_of(&item.address) == "module"
 }
 
-/// An output or a local has the one attribute `value`.
+/// Returns the arguments of a block. An output or a local has the one attribute `value`.
 fn arguments_of(item: &Item) -> Map {
     match (&item.value, item.kind) {
         (Ok(whole), ItemKind::Value) => Map::from_iter([(Key::new("value"), as_data(whole))]),
@@ -108,7 +108,7 @@ fn arguments_of(item: &Item) -> Map {
     }
 }
 
-/// Keeps the unknown parts, so that a policy can still read a known tag beside an unknown one.
+/// Converts a value for a test. It keeps the unknown parts, so that a policy can still read a known tag beside an unknown one.
 fn as_data(value: &Value) -> Value {
     if !value.contains_unknown() {
         content::mark(&of_hcl(value))

@@ -36,7 +36,7 @@ pub(super) fn changed_files(changes: &Changes, working_directory: &str) -> Chang
     let mut files = ChangedFiles::new();
     for identity in &changes.changed {
         let in_repository = from_root(identity, changes).slashed();
-        // A task may copy even a README from these directories to a host.
+        // A task may copy even a README from these directories to a host, so no file in them is incidental.
         let is_shipped = in_repository.split('/').any(|part| matches!(part, "files" | "templates"));
         let is_incidental = !is_shipped
             && (FileClass::of(&in_repository) == FileClass::Incidental

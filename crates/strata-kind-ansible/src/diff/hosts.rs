@@ -52,7 +52,7 @@ impl HostComparison<'_> {
         let changes = self.forms.old.project.changed_keys(old, (project, new));
         found.keys.extend(changes.iter().map(|change| change.key));
         for change in &changes {
-            // The change of the role says enough about the variables that it brings.
+            // Skip a variable that comes or goes with a role, because the change of that role says enough.
             if has_other_roles && comes_with_role(change, values) {
                 continue;
             }

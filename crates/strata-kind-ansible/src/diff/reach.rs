@@ -20,8 +20,7 @@ use crate::{hosts_of, position_of};
 
 /// Compares the tasks of all hosts of the new project, selected or not. The result is in the order of that project.
 ///
-/// One host may read what the tasks of another set, through `hostvars`. So this repeats until it
-/// finds no further variable that a task sets differently.
+/// One host may read what another's tasks set, through `hostvars`. So this repeats until no further such variable differs.
 pub(super) fn compare_tasks(
     sides: &OldAndNew<Side<'_>>,
     comparison: &Comparison<'_>,
@@ -76,7 +75,7 @@ impl Reach<'_, '_> {
             change.scopes.remove(&cause.name);
             causes.push((cause.identity.as_deref(), change));
         }
-        // A variable such as `ansible_user` changes how any task runs.
+        // A variable such as `ansible_user` changes how any task runs, and so affects all scopes of the host.
         found.is_of_all_scopes |=
             found.keys.iter().any(|key| key.to_string().starts_with("ansible_"));
         let mut evidence = self.evidence(run, found);

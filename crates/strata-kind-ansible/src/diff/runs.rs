@@ -26,7 +26,7 @@ pub(super) struct PlaybookRun {
     limit: Vec<String>,
 }
 
-/// Linux takes 128 KiB for one argument, and a whole line may be the argument of `sh -c`.
+/// The length at which a `--limit` is split. Linux takes 128 KiB for one argument, and a whole line may be the argument of `sh -c`.
 const MAX_LIMIT_BYTES: usize = 30_000;
 
 /// Lists a run for each playbook with a play or a role that changes for some host, limited to those hosts.
@@ -85,7 +85,7 @@ fn in_parts(names: BTreeSet<String>) -> Vec<Vec<String>> {
 }
 
 impl PlaybookRun {
-    /// `given` are the user's own arguments of `-e`.
+    /// Returns the command for a shell and for JSON. `given` are the user's own arguments of `-e`.
     pub(super) fn command(&self, given: &[String]) -> PlanCommand {
         PlanCommand { line: self.line(given), record: self.record() }
     }

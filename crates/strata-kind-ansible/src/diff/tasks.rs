@@ -19,7 +19,7 @@ use super::rendered::{FORMS, ResourceComparison, UNKNOWN_PART, resource_change};
 impl ResourceComparison<'_, '_> {
     pub(super) fn compare_tasks(&self, all: &OldAndNew<Vec<EvaluatedTask>>) -> Vec<Change> {
         let mut tasks = all.clone();
-        // A task that runs once more or once less is neither new nor gone.
+        // A task that runs once more or once less is neither new nor gone. So `has` searches all tasks of a side, also the dropped ones.
         let has = |side: DiffSide, task| all[side].iter().any(|other| does_the_same(other, task));
         drop_unchanged(&mut tasks);
         let mut changes = Vec::new();
@@ -127,7 +127,7 @@ fn drop_unchanged(tasks: &mut OldAndNew<Vec<EvaluatedTask>>) {
     }
     drop_pairs(tasks, |old, new| old.name == new.name);
 
-    // A task that is only renamed does the same. But if both names stay, one task has taken the arguments of another.
+    // Pair the renamed tasks too. Require that a name comes or goes: if both stay, one task has taken the arguments of another.
     let old_names: BTreeSet<_> = tasks.old.iter().map(|task| task.name.clone()).collect();
     let new_names: BTreeSet<_> = tasks.new.iter().map(|task| task.name.clone()).collect();
     drop_pairs(tasks, |old, new| !new_names.contains(&old.name) || !old_names.contains(&new.name));

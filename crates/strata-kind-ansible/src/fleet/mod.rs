@@ -24,7 +24,6 @@ use strata_value::{Entry, Key, Map, SecretTrail, Value};
 pub(crate) use answers::error_of;
 pub(crate) use files::{distinct_files, hide_secrets_by_content};
 
-/// Describes Ansible.
 pub(crate) const ABOUT: &About = &About {
     name: "ansible",
     title: "the Ansible inventory",
@@ -51,7 +50,7 @@ pub(crate) struct AnsibleForm {
     pub selection: Selection,
     /// For each host of the fleet, its position in the project. An older revision may lack a host.
     pub positions: Vec<Option<usize>>,
-    /// By position.
+    /// The values of each host of the project, by its position. Each is evaluated on first use.
     values: Vec<OnceLock<Result<Values, Diagnostics>>>,
 }
 

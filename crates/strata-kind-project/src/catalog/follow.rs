@@ -26,7 +26,7 @@ pub(crate) fn evaluate_name(name: &NamedValue<'_>) -> Vec<State> {
         }
     };
     let mut states = Vec::new();
-    // Resolving a path is slow, and a module may have many instances.
+    // Remember the answer for each directory: resolving a path is slow, and a module may have many instances.
     let mut is_wanted = HashMap::<String, bool>::new();
     compiled.inspection.visit_values(|directory, address, value| {
         if address == name.address

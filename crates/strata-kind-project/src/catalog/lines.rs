@@ -47,7 +47,7 @@ impl Compiled<'_> {
                     }
                 }
             }
-            // The indentation may come from the line of a directive above.
+            // Locate the line by its first fragment that is not blank, because the indentation may come from a directive above.
             let writer =
                 own.iter().find(|fragment| !fragment.text.trim().is_empty()).or(own.last());
             lines.push(ExplainedLine {
@@ -98,7 +98,7 @@ impl Compiled<'_> {
             if before.ends_with("~}") {
                 line += leading_breaks(source).saturating_sub(leading_breaks(whole));
             }
-            // In quotes, `\n` adds line breaks that the source lacks.
+            // In quotes, `\n` adds line breaks that the source lacks, so stop at the last line of the piece.
             line = file.line_at(end).min(line + breaks_before);
         }
         Some(Location { file: file.name().to_owned(), line })

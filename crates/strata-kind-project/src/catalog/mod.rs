@@ -40,7 +40,7 @@ pub struct Compiled<'f> {
     pub(crate) inspection: Inspection<'f>,
     pub(super) secret_inputs: OnceLock<SecretInputs>,
     trace: OnceLock<TemplateTrace>,
-    /// In the order of their dependencies, and then the outputs.
+    /// The resources in the order of their dependencies, and then the outputs.
     pub resources: Vec<CompiledResource>,
 }
 
@@ -50,7 +50,7 @@ pub struct CompiledResource {
     pub id: String,
     /// Such as `file`.
     pub ty: Key,
-    /// With `depends_on`. The values are those of HCL, and only declared secrets are marked.
+    /// The attributes, with `depends_on`. The values are those of HCL, and only declared secrets are marked.
     pub(crate) attributes: Map,
     pub(crate) span: Span,
 }
@@ -304,7 +304,6 @@ fn resource_value(value: &Value) -> Value {
     content::mark(&of_hcl(value))
 }
 
-/// Lists the root keys that some steps read.
 pub(crate) fn keys_read_by(steps: &[Step]) -> impl Iterator<Item = Key> {
     steps.iter().filter_map(|step| root_of(step.input.as_ref()?))
 }

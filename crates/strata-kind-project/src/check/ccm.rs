@@ -48,7 +48,7 @@ pub(super) fn check(file: &SourceFile, facts: &Map, reading: &Reading) -> Diagno
     let mut found = Diagnostics::new();
     #[cfg(unix)]
     found.extend(strata_apply::ManifestSource::new(inputs, &world).check(file, &has_guessed));
-    // `render` has most of the same errors, in other words.
+    // Run the check of `render` only if that of `plan` finds nothing, because it has most of the same errors in other words.
     if found.is_empty() {
         found = match Manifest::read(file) {
             Ok(manifest) => manifest.check(&inputs, &has_guessed),
@@ -84,7 +84,7 @@ impl World for SiteWorld<'_> {
         match self.files.read(&path, u64::MAX) {
             Ok(Some(contents)) => Ok(string_of_bytes(contents.into_vec())),
             Ok(None) => Err(format!("cannot read `{path}`: it does not exist")),
-            // A run has a higher limit than a site.
+            // A run has a higher size limit than Strata has for a site, so this file is only unchecked, and no error.
             Err(error) if error.too_large => Err(self.lack("a very large file")),
             Err(error) => Err(format!("cannot read `{path}`: {}", error.message)),
         }

@@ -34,7 +34,7 @@ impl AssetCache {
             .and_then(|()| fs::write(self.address_path(asset), ""));
         if noted.is_ok() && self.content(asset).is_none() {
             let path = self.content_path(asset);
-            // A damaged copy is in the way.
+            // Remove any damaged copy first, because `create_new` does not replace a file.
             let _ = fs::remove_file(&path);
             let _ = strata_sources::publish::create_new(&path, content);
         }
@@ -59,7 +59,7 @@ impl AssetCache {
     }
 }
 
-/// A new password does not make a new address. The query stays, because it can name a version.
+/// Removes the login from an address, so that a new password does not make a new one. The query stays, because it can name a version.
 fn without_login(address: &str) -> String {
     let (scheme, rest) = address.split_once("://").unwrap_or_default();
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();

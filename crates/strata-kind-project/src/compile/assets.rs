@@ -10,8 +10,7 @@ use strata_sources::{Options, download_whole};
 
 use super::asset_cache::AssetCache;
 
-/// The size of an asset from a server. A larger one is an error, because a bundle is held in
-/// memory, on both sides.
+/// The largest asset from a server. A larger one is an error, because a bundle is held in memory, on both sides.
 const MAX_BYTES: u64 = 1 << 30;
 
 /// Each asset is fetched once for all hosts, also if that fails.

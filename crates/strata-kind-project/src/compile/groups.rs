@@ -28,7 +28,7 @@ impl HostFinder {
         if listed.is_empty() {
             return Ok(Vec::new());
         }
-        // `--fact` is only for the selected hosts.
+        // Use a finder without the overrides of `--fact`, because those are only for the selected hosts.
         let known = Self { select: self.select.clone(), ..Self::default() }.known(from, sources)?;
         let names: BTreeSet<_> = selected.iter().map(|host| &host.name).collect();
         let others = known.iter().filter(|host| !names.contains(&host.name));

@@ -233,12 +233,12 @@ pub(crate) fn recorded_name<'a>(name: &'a str, facts: &'a Value) -> Option<&'a s
     names.find(|name| !name.is_empty())
 }
 
-/// The strict flavor turns every warning into an error.
+/// Returns the reader for facts. Its strict flavor turns every warning into an error.
 pub(super) fn reader(sources: &SourceMap) -> Reader<'_> {
     Reader::new(Flavor::Strict, sources).at_most(limits::MAX_FACTS)
 }
 
-/// Bundles are named after their hosts. On Windows, `:` would start a data stream of another file.
+/// Whether a host's name can be the file name of its bundle. On Windows, `:` would start a data stream of another file.
 pub(super) fn is_file_name(name: &str) -> bool {
     Path::new(name).file_name().is_some_and(|file| file == name)
         && !(cfg!(windows) && name.contains(':'))

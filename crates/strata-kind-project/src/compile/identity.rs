@@ -21,7 +21,7 @@ use super::found::has_code;
 use super::manifest_of;
 use crate::settings::ProjectSettings;
 
-/// What a site says about the project of a root module.
+/// The name under which hosts know a root module, and whether they prune its leftovers.
 #[derive(Clone, Debug, Default)]
 pub struct ProjectIdentity {
     /// The directory of the site file, or else of the root module.
@@ -48,7 +48,7 @@ impl ProjectIdentity {
         Self { home: home.to_owned(), name: own.name, prunes: own.prunes, has_site_file: true }
     }
 
-    /// Returns what a bundle or a release records. It may ask git.
+    /// Returns the name and the choice to prune, as a bundle or a release records them. Guessing a name may ask git.
     pub fn project(&self) -> Project {
         Project {
             name: self.name.clone().unwrap_or_else(|| default_name(&real(&self.home))),
@@ -77,12 +77,13 @@ pub(crate) fn check_prune(
     }
 }
 
-/// Fails if a site file has `prune = true`, but no project. The agent reads no site file, so that setting
-/// could not hold for each run of a CCM manifest.
+/// Fails if a site file has `prune = true`, but no root module in HCL. It is then for a CCM manifest. The agent reads no site file,
+/// so that setting could not hold for each run of the manifest.
 pub fn refuse_prune_of_manifest(settings: &Settings) -> Result<(), Diagnostics> {
     let (Some(file), Some(own)) = (settings.file(), settings.of_kind::<ProjectSettings>()) else {
         return Ok(());
     };
+    // `own.project` is the manifest of layers or the CCM document that the site file names, and not the setting `project`.
     let has_project = match own.project {
         Some(crate::Project::Manifest { .. }) => true,
         Some(crate::Project::Document { .. }) => false,
@@ -100,14 +101,14 @@ pub fn refuse_prune_of_manifest(settings: &Settings) -> Result<(), Diagnostics> 
 pub(crate) fn unique_name(directory: &Path) -> String {
     let directory = real(directory);
     let name = directory.file_name().unwrap_or_default().to_string_lossy();
-    // Messages quote it in a command line.
+    // Keep only letters and digits, because messages quote the name in a command line.
     let plain = name.replace(|c: char| !c.is_alphanumeric(), "-");
     format!("{}-{:08x}", plain.trim_matches('-'), fastrand::u32(..))
         .trim_start_matches('-')
         .to_owned()
 }
 
-/// Returns `prune` or `project` if that setting differs between two site files in `home`. Either changes what hosts prune.
+/// Returns the name of the setting, `"prune"` or `"project"`, that differs between two site files in `home`. Both decide what hosts prune.
 pub(crate) fn changed_identity(
     settings: OldAndNew<Option<&Settings>>,
     home: &Path,
@@ -119,7 +120,7 @@ pub(crate) fn changed_identity(
     if old.prunes != new.prunes {
         return Some("prune");
     }
-    // Writing down the guessed name changes nothing.
+    // Compare the effective names too, because writing down the guessed name changes nothing.
     (old.name != new.name && old.project().name != new.project().name).then_some("project")
 }
 
@@ -134,14 +135,14 @@ fn default_name(home: &Path) -> String {
 
 /// Returns a name such as `acme/infra` from the URL of the remote `origin`. CI gives the directory a name of its own choice.
 fn name_of_origin(top: &Path) -> Option<String> {
-    // Root may apply a checkout of another user. Reading one setting runs nothing from there.
+    // Allow any owner, because root may apply a checkout of another user. Reading one setting runs nothing from there.
     let arguments = ["-c", "safe.directory=*", "config", "--local", "--get", "remote.origin.url"];
     let url = git::run(top, &arguments).ok()?;
     let url = String::from_utf8_lossy(&url);
     let url = url.trim().trim_end_matches('/').trim_end_matches(".git");
     let mut names = url.rsplit(['/', ':', '\\']).filter(|name| !matches!(*name, "" | "."));
     let name = names.next()?;
-    // On a server, two teams may each have a `config`.
+    // Put the owner before the name of a remote repository, because two teams on one server may each have a `config`.
     let is_remote = url.contains('@') || url.contains("://") && !url.starts_with("file:");
     Some(match names.next() {
         Some(owner) if is_remote => format!("{}/{name}", owner.rsplit('@').next().unwrap_or(owner)),

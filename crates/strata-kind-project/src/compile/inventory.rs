@@ -11,7 +11,7 @@ use strata_value::Value;
 use super::hosts::{HostFinder, ProjectHost, reader};
 
 impl HostFinder {
-    /// Fails if the facts of any host are broken, because a list without that host would look right.
+    /// Reads all hosts in `from`. Fails if the facts of any are broken, because a list without that host would look right.
     pub(crate) fn inventory(
         &self,
         from: &Path,

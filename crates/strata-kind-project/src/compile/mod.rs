@@ -97,7 +97,7 @@ pub struct ProjectCompiler<'s> {
 }
 
 impl<'s> ProjectCompiler<'s> {
-    /// Layers are read later, when a host needs them.
+    /// Reads the configuration and the manifest. Layers are read later, when a host needs them.
     pub fn open(
         options: CompileOptions,
         sources: &'s Arc<SourceMap>,
@@ -159,14 +159,14 @@ impl<'s> ProjectCompiler<'s> {
             self.assets.get(asset)
         })?;
         if has_fetched && !self.skips_resource_checks {
-            // Some checks need the content of an asset.
+            // Check again, because some checks need the content of an asset.
             check::require_no_errors(check::of_catalog(&catalog, &self.configuration))
                 .map_err(Failure::of_configuration)?;
         }
         Ok(Catalog { facts: self.inputs.fact_digests(&self.configuration, facts), ..catalog })
     }
 
-    /// Like [`Self::validate`], with an explanation if the inputs resolve.
+    /// Like [`Self::validate`], with an explanation if the inputs resolve. With `skipped`, that also covers the skipped layers.
     pub fn explain(
         &self,
         facts: &Value,

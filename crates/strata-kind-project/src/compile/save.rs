@@ -68,7 +68,7 @@ fn updated(content: &[u8], facts: &Value, update: &FactUpdate) -> Option<String>
     is_same(&[], &result, &Value::map(update.facts.clone())).then_some(text)
 }
 
-/// It may also count a `#` in a string, which at worst refuses an edit.
+/// Counts the comments of a YAML file. It may also count a `#` in a string, which at worst refuses an edit.
 fn count_comments(yaml: &str) -> usize {
     yaml.split_whitespace().filter(|word| word.starts_with('#')).count()
 }
@@ -82,7 +82,7 @@ fn edit_yaml(text: &str, path: &[&str], value: Option<&Value>) -> Option<String>
     let Some(value) = value else { return change(Change::Remove) };
     let set = |source| change(Change::Set(NewValue::source(source)));
     let lines: Vec<_> = yaml::write_value_lines(value).into_iter().map(|(line, _)| line).collect();
-    // A block does not fit inside braces.
+    // Try the block form first. It does not fit inside braces, so fall back to the inline form.
     set(lines.join("\n")).or_else(|| set(inline(value)?))
 }
 

@@ -11,7 +11,7 @@ pub(super) struct HostWarnings(Mutex<Tally>);
 #[derive(Default)]
 struct Tally {
     hosts: usize,
-    /// By the start of their location, and their message.
+    /// The warnings, by the start of their location and by their message.
     found: BTreeMap<(Option<u32>, String), SharedWarning>,
 }
 

@@ -152,7 +152,7 @@ impl CatalogPair<'_> {
                 new: self.compiled.new.attributes(new),
             });
             let shown = OldAndNew { old: marked.old.get(name), new: marked.new.get(name) };
-            // A list and a tuple differ in HCL, but not in a bundle.
+            // A list and a tuple differ in HCL, but not in a bundle. So compare again, after the conversion to plain data.
             if shown.old == shown.new && !is_opaque {
                 continue;
             }

@@ -70,10 +70,10 @@ pub(super) fn account(
     let mut is_same_code = false;
     if let (Some(old), Some(new)) = (&sides.old.code, &sides.new.code) {
         is_same_code = old.root == new.root && old.footprint.is_same_code(&new.footprint);
-        // Any file of another commit may differ.
+        // If a module from git is pinned to another commit, any of its files may differ.
         files.has_other_than_code = !old.footprint.has_same_commits(&new.footprint);
     }
-    // The site file may name another manifest.
+    // The site file may name another manifest, which counts as changed code.
     files.has_code = !is_same_code || sides.old.data.main_file != sides.new.data.main_file;
 
     for side in &sides {
@@ -128,7 +128,7 @@ impl<'f> ProjectFiles<'f> {
         if let Some(DocumentForm { file, resources: Some(_), .. }) = self.fleet.form()
             && !self.data.has(path)
         {
-            // Its resources can have any file as their source, also outside its own directory.
+            // The resources of a CCM manifest can have any file as their source, also outside its directory. So leave the file open.
             let is_named = uncommented_lines(file.text()).any(|line| line.contains(&*name));
             if is_named || !self.data.is_incidental(path, changes) {
                 ledger.leave_open(path, gaps::CCM_RESOURCES);
@@ -179,7 +179,7 @@ pub(crate) fn add_untracked_inputs(new: &LayeredFleet, changes: &Changes, ledger
     if untracked.is_empty() {
         return;
     }
-    // Without a change, no host is evaluated, so the files that functions read are not among the sources.
+    // Ask the footprint: without a change, no host is evaluated, so the files that functions read are not among the sources.
     let project = ProjectFiles::new(new, &[]);
     for path in &changes.untracked {
         if project.footprint_has(path, Footprint::names) {

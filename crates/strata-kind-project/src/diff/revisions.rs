@@ -48,7 +48,7 @@ impl ProjectSite {
             own.enter_in(&mut ledger, fleets.as_ref().map(|fleet| &**fleet as &dyn AnyFleet));
         }
         site.account_for_host_files(sides, None, &mut ledger)?;
-        // A CCM manifest has no name, and refuses `prune`.
+        // Only a root module has a name for its hosts. A CCM manifest has none, and refuses `prune`.
         if self.configuration().is_some()
             && let Some(setting) =
                 changed_identity(sides.settings.as_ref().map(Option::as_ref), &self.home)

@@ -62,7 +62,7 @@ pub(crate) fn listing_errors(path: &Path, known: &[Facts], site: &Settings) -> D
         let known: HashSet<_> = known.iter().map(host_name).collect();
         match HostFinder::default().all(path, &sources) {
             Ok(listed) => {
-                // In a directory, `publish` takes an inventory for the file of one host.
+                // In a directory, `publish` takes an inventory for the file of one host. So read each host that the site lacks.
                 for host in listed.iter().filter(|host| !known.contains(&*host.name)) {
                     if let Err(failure) = host.facts(&sources) {
                         errors.extend(failure.diagnostics);

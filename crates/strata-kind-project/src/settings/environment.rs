@@ -34,7 +34,7 @@ impl EnvironmentFact {
     }
 
     fn value_of(&self, host: &Facts) -> Option<String> {
-        // A file that cannot be read fails the host when its layers are chosen.
+        // Ignore a facts file that cannot be read. It fails the host later, when its layers are chosen.
         let mut value = Value::map(host.along(std::slice::from_ref(&self.0)).ok()?);
         for name in &self.0 {
             value = value.as_map()?.get(*name)?.clone();

@@ -6,7 +6,7 @@ use strata_repository::settings::{SettingsReader, Toml};
 #[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]
 pub(crate) struct GroupSettings {
     pub name: String,
-    /// Without one, it takes all hosts that are left.
+    /// The group's `where`. Without one, the group takes all hosts that are left.
     pub condition: Option<String>,
     pub batch: Option<String>,
     pub before: Vec<StepSettings>,

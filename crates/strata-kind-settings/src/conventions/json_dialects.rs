@@ -106,7 +106,7 @@ impl TreeReader<'_> {
         if self.is_aspnet && !prints_as_written {
             return Value::string(text);
         }
-        // YAML has most of the forms of JSON5, but no negative hexadecimal numbers.
+        // Read the number as YAML, which has most of the forms of JSON5. It lacks negative hexadecimal numbers, so negate those here.
         let exact = yaml_value(text).filter(|value| value.as_f64().is_some());
         let negated = || Some(Value::int(-yaml_value(text.strip_prefix('-')?)?.as_int()?));
         exact.or_else(negated).unwrap_or_else(|| Value::float(text.parse().unwrap_or(f64::NAN)))

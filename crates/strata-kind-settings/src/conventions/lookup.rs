@@ -49,7 +49,7 @@ impl LooseKeys {
             return None;
         }
         let key = LookupKey::parse(written, Dialect::Hiera).ok()?;
-        // A diff asks for a root key by its bare name, which may have dots.
+        // A diff asks for a root key by its bare name, which may have dots. So also try the whole text as a root key.
         let has_root = |values: &Map| {
             values.get(key.root()).is_some() || values.get(Key::new(written)).is_some()
         };

@@ -54,7 +54,6 @@ pub(crate) enum Convention {
 }
 
 impl Convention {
-    /// Finds a convention by its [name](Self::name).
     pub(crate) fn named(name: &str) -> Option<Self> {
         [Self::Spring, Self::AspNet, Self::NodeConfig].into_iter().find(|one| one.name() == name)
     }

@@ -40,7 +40,7 @@ pub(crate) fn parse(file: &SourceFile) -> Result<Document, Diagnostics> {
     file.hide_values();
     let masked = file.part(0, &without_code(file.text()));
     let mut document = shared::parse_yaml(&masked, Flavor::PsychObjects)?;
-    // The branches of an `if` repeat their keys on purpose.
+    // The branches of an `if` repeat their keys on purpose, so drop the warnings inside a block of ERB.
     let blocks = blocks(file.text());
     let is_in_block = |warning: &Diagnostic| {
         blocks.iter().any(|block| block.contains(&offset(file, location(warning))))

@@ -79,7 +79,7 @@ pub(super) fn flatten(values: &Map, convention: Convention) -> Vec<Property> {
     properties
 }
 
-/// The readers limit the depth of values, and so the recursion.
+/// Adds the properties of a value below `path`. The readers limit the depth of values, and so the recursion.
 fn flatten_into(
     properties: &mut Vec<Property>,
     path: Vec<NamePart>,
@@ -110,7 +110,7 @@ fn flatten_into(
 /// The first spelling of each name among all layers, so that the layers agree on their keys.
 #[derive(Default)]
 pub(super) struct FirstSpellings {
-    /// By the name of the convention, followed by the uniform names that lead to it.
+    /// The spelling of each name. The key is the name of the convention, followed by the uniform names that lead to that name.
     first: HashMap<Vec<String>, String>,
 }
 

@@ -56,7 +56,7 @@ impl<'a> ChangedFiles<'a> {
             }
             paths.retain(|path| !helm::is_in_archive(path));
             for layer in &paths {
-                // Resolving only the directory gives the path of a link itself.
+                // Add both the path of a link itself, for which only its directory is resolved, and the path of its target.
                 layers
                     .insert(path::join(&revision.identity(path::parent(layer)), file_name(layer)));
                 layers.insert(revision.identity(layer));

@@ -38,7 +38,7 @@ fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_
     let old_layers: HashMap<_, _> =
         fleets.old.table.layers.iter().map(|layer| (&layer.file, layer)).collect();
     for (id, layer) in fleets.new.table.layers.iter().enumerate() {
-        // Under a convention, Strata reads a scalar as the framework does.
+        // Skip a layer with a convention: Strata reads its scalars as the framework does, so the values show any such change.
         if convention_of_layer(fleets.new, id).is_some() {
             continue;
         }

@@ -107,7 +107,7 @@ impl PlainSite {
         let new = read(DiffSide::New, &mut parsed);
         let changed: BTreeSet<_> = sides.changes.changed.iter().collect();
         parsed.retain(|path| {
-            // A link may lead to another file in each revision.
+            // A link may lead to another file in each revision, so its target must be the same too.
             let identity = files.new.identity(path);
             identity == files.old.identity(path) && !changed.contains(&identity)
         });
@@ -133,7 +133,7 @@ impl PlainSite {
         // The tables were not written for this revision, so a file that only the other one has is no error.
         let is_only_in_other =
             |file: &str| !files.exists(file) && revisions[side.other()].exists(file);
-        // The last layer is the environment's own file. In a table, it may be shared and ignored by git.
+        // Keep an environment if the revision has its own file, the last layer. In a table, that may be shared and ignored by git.
         hosts.retain(|host| match files_of_environment(host).last() {
             Some(own_file) if self.tables.is_empty() => {
                 is_in_revision(own_file, files, &sides.changes)
@@ -173,7 +173,7 @@ fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>, changed: &[&St
     if changed.iter().any(|path| Path::new(path).starts_with(&identity)) {
         return false;
     }
-    // A subchart may be anywhere. If one is broken, the diff must show that.
+    // A subchart may be outside the chart's directory, so check its files too. If one is broken, the diff must show that.
     let Ok(dependencies) = dependencies_of(chart, &*files.new, &SourceMap::default()) else {
         return false;
     };

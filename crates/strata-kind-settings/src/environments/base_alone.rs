@@ -73,7 +73,7 @@ impl PlainSite {
             }
             let old = existing(&paths, &*files.old);
             let new = existing(&paths, &*files.new);
-            // A base that comes or goes with all its environments is shown by them.
+            // Skip a base that comes or goes with all its environments, because their changes already show it.
             let is_lasting = !old.is_empty() && !new.is_empty()
                 || pairs.iter().any(|pair| reads_and_lasts(pair, &paths));
             let layers = OldAndNew { old: Some(old), new: Some(new) };

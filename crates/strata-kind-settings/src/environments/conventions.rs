@@ -104,7 +104,7 @@ fn is_of_environment(file: &str, convention: Convention) -> bool {
 type EnvironmentFiles = BTreeMap<String, Vec<String>>;
 
 impl Directory<'_> {
-    /// Argo CD, Quarkus and others have an `application.yaml` too, so the name is not enough.
+    /// Looks for Spring's files. Argo CD, Quarkus and others have an `application.yaml` too, so this also checks the keys and the path.
     fn is_for_spring(&self) -> bool {
         let mut candidates = spring_files(self.path, self.names);
         let may_be_resources = self.path == "." || self.path.ends_with("resources");
@@ -199,7 +199,7 @@ impl Directory<'_> {
         environments
     }
 
-    /// On Linux, ASP.NET finds a file only in the exact letter case.
+    /// Lists the environments of ASP.NET. It warns of a name in another letter case, because on Linux ASP.NET does not find that file.
     fn aspnet_environments(&self, warnings: &mut Vec<Diagnostic>) -> EnvironmentFiles {
         let mut shared = Vec::new();
         let mut environments = EnvironmentFiles::new();
@@ -233,11 +233,11 @@ impl Directory<'_> {
         environments
     }
 
-    /// An environment with a script is left out, because any of its values may come from there.
+    /// Lists the environments of node-config. One with a script is left out, because any of its values may come from there.
     fn node_environments(&self, warnings: &mut Vec<Diagnostic>) -> EnvironmentFiles {
         let mut environments = EnvironmentFiles::new();
         let mut scripts = BTreeSet::new();
-        // This file has no values, but each environment fails if it is broken.
+        // This file has no values, but each environment fails if it is broken. So it is a layer only then, to report its error.
         let mut broken = self.node_files("custom-environment-variables");
         broken.retain(|file| {
             !is_script(file) && self.site.is_broken(file, Some(Convention::NodeConfig))
@@ -276,7 +276,7 @@ impl Directory<'_> {
             {
                 continue;
             }
-            // `config` often has unrelated files too.
+            // `config` often has unrelated files too. So require a usual name, or a file that sets a key of the base.
             let path = path::join(self.path, file);
             if guess::USUAL_ENVIRONMENTS.contains(&name)
                 || !is_script(file) && self.site.may_override(&path, &base_keys, convention)
@@ -363,7 +363,7 @@ impl ConventionTable {
             let hint = "give it a `directory`, and besides that only a `name`, a `schema` and `always.environment`";
             return Err(TableError::new("a table with a `convention` finds its own files", hint));
         };
-        // Spring takes the profiles from the end of the name.
+        // Spring takes the profiles from the end of the name, so `{environment}` must be its last part.
         let prefix =
             written.name.as_deref().map_or(Some(""), |name| name.strip_suffix(PLACEHOLDER));
         if !prefix.is_some_and(|prefix| prefix.is_empty() || prefix.ends_with(':')) {

@@ -23,7 +23,7 @@ pub(super) fn add_sops_files(base: &mut Base, site: SiteFiles<'_>) {
             if own_files.contains(&file) || !has_encrypted_settings(&file, site) {
                 continue;
             }
-            // The guess may have taken `values.live.enc.yaml` for an environment `live.enc`.
+            // The guess may have taken `values.live.enc.yaml` for an environment `live.enc`. Remove that environment.
             base.environments.retain(|_, own_files| *own_files != [file.as_str()]);
             base.environments.entry(environment.to_owned()).or_default().push(file);
             let pattern = path::join(&directory, &format!("{before}{PLACEHOLDER}{after}"));
@@ -53,7 +53,7 @@ fn split_name(name: &str) -> Option<(&str, &str, &str)> {
     Some((&name[..start], middle, &name[start + middle.len()..]))
 }
 
-/// Judges by the text without parsing it, so that a broken file stays a layer and reports its error.
+/// Whether a file has settings that `sops` has encrypted. It parses nothing, so that a broken file stays a layer and reports its error.
 fn has_encrypted_settings(file: &str, site: SiteFiles<'_>) -> bool {
     let Some(source) = site.source(file) else { return false };
     let is_kubernetes_object = source.text().lines().any(|line| line.starts_with("apiVersion:"));

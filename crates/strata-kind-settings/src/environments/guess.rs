@@ -89,7 +89,7 @@ struct BaseSearch<'s> {
 
 /// Lists the bases at `top` and below, in the order of their directories. It leaves out the files that git ignores.
 pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
-    // Most sites of other kinds have no base, and need not wait for git.
+    // Search without git first, because most sites of other kinds have no base, and need not wait for it.
     let mut found = search_bases(files, top)?;
     if found.is_empty() {
         return Ok(found);
@@ -335,13 +335,12 @@ impl BaseSearch<'_> {
         if self.site.may_override(&path, keys, None) {
             return true;
         }
-        // An error may hide the keys, and the user must get to see it.
+        // An error may hide the keys, and the user must get to see it. So a usual name is enough if the file or its base is broken.
         USUAL_ENVIRONMENTS.contains(&file.environment.as_str())
             && base.iter().chain([&path]).any(|path| self.site.is_broken(path, None))
     }
 
-    /// Lists the stems that a base such as `default.yaml` may have in a directory. The first one
-    /// that exists wins.
+    /// Lists the stems that a base such as `default.yaml` may have in a directory. The first one that exists wins.
     fn stems_of_defaults(&self, directory: &str) -> &'static [&'static str] {
         let is_top = directory == ".";
         let path =

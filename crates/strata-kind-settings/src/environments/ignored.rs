@@ -21,7 +21,7 @@ impl<'f> WithoutIgnored<'f> {
         for name in Revision::ignored(top.as_ref()).unwrap_or_default() {
             ignored.insert(path::clean(&path::join(top, &name.slashed())));
         }
-        // If all of `top` is ignored, the user has come there on purpose.
+        // If all of `top` is ignored, the user has come there on purpose, so do not hide it.
         ignored.remove(&path::clean(top));
         Self { files, ignored }
     }

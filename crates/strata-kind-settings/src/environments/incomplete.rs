@@ -31,7 +31,7 @@ pub(super) fn candidate(site: SiteFiles<'_>, directory: &str, names: &[String]) 
         base.add_override(file);
     }
     let needed = if is_chart { 1 } else { 2 };
-    // A `values.yaml` further up may be the base, so an empty one would give wrong values.
+    // Give up if there is a `values.yaml` further up: it may be the base, and an empty base would then give wrong values.
     let is_likely = base.environments.len() >= needed && !exists_above(site, directory, BASE_FILE);
     is_likely.then_some(base)
 }

@@ -3,8 +3,7 @@
 //! A *base*, such as `config/default.yaml`, has the shared values. Each *environment* adds a file on top of it,
 //! such as `config/live.yaml`. The rest of Strata sees an environment as a host, and its files as layers.
 //!
-//! The site file [lists](listed) the environments, or else Strata [guesses](guess) them from the
-//! names of files.
+//! The site file [lists](listed) the environments, or else Strata [guesses](guess) them from the names of files.
 
 pub(crate) mod base_alone;
 mod bindings;

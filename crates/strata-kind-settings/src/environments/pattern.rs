@@ -21,7 +21,6 @@ pub(super) type Binding = BTreeMap<String, String>;
 /// Lists of values, by the names of their variables.
 pub(crate) type ValueLists = BTreeMap<String, Vec<String>>;
 
-/// Says why a table is invalid.
 #[derive(Debug)]
 pub(crate) struct TableError {
     pub message: String,

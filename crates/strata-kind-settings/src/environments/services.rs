@@ -92,7 +92,7 @@ fn add_leaves(map: &Map, prefix: &str, leaves: &mut Leaves) {
     for entry in map {
         let key = format!("{prefix}{}", entry.key);
         match entry.value.as_map() {
-            // Two levels tell services apart, and aliases could make deeper ones very large.
+            // Go only two levels deep. That tells services apart, and aliases could make deeper ones very large.
             Some(inner) if prefix.is_empty() => add_leaves(inner, &format!("{key}."), leaves),
             _ => {
                 leaves.insert(key, entry.value.clone());

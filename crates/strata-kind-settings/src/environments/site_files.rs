@@ -43,7 +43,6 @@ impl SiteFiles<'_> {
         self.source(path).is_none_or(|source| file::read(&source, convention, None).is_err())
     }
 
-    /// Lists the root keys of some files.
     pub(crate) fn root_keys(
         self,
         paths: &[String],
@@ -80,7 +79,7 @@ fn keys_of(source: &SourceFile, convention: Option<Convention>) -> BTreeSet<Stri
 
 /// Returns the root key that a line of YAML or JSON seems to set.
 fn apparent_key(line: &str) -> Option<String> {
-    // JSON indents its root keys.
+    // JSON indents its root keys, so a key in quotes may be indented. A key without quotes may not.
     let (key, _) = match line.trim_start_matches([' ', '\t', '{']).strip_prefix('"') {
         Some(quoted) => quoted.split_once("\":")?,
         None => line.split_once(':')?,

@@ -34,6 +34,7 @@ fn is_near(one: &str, other: &str) -> bool {
     // If only one word differs, only its length counts: `app_key` and `api_key` are as far apart as `app` and `api`.
     let [one_words, other_words] = [one, other].map(words);
     let length = match difference(&one_words, &other_words) {
+        // `http_port` and `https_port` are two settings.
         ([a], [b]) if a.trim_end_matches('s') == "http" && b.starts_with("http") => return false,
         ([a], [b]) => a.len().max(b.len()),
         _ => one_letters.len().max(other_letters.len()),
@@ -42,7 +43,7 @@ fn is_near(one: &str, other: &str) -> bool {
         (a, b) if a.iter().chain(b).any(char::is_ascii_digit) => false,
         ([], [_]) | ([_], []) => length >= MIN_LENGTH,
         ([a, b], [c, d]) => a == d && b == c && length >= MIN_LENGTH,
-        // `host` and `post` are both words.
+        // One replaced letter needs a longer word, because short pairs such as `host` and `post` are both words.
         ([_], [_]) => length > MIN_LENGTH,
         _ => false,
     };

@@ -80,7 +80,7 @@ fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Dia
     if fleet.is_code(layer) {
         return Vec::new();
     }
-    // For other frameworks, Strata reads a scalar as they do, so the value shows any surprise. A template of Helm may hide it.
+    // Skip the other frameworks: Strata reads a scalar as they do, so the value shows any surprise. A template of Helm may hide it.
     let convention = convention_of_layer(fleet, id);
     let is_for_helm = convention == Some(Convention::Helm);
     let is_plain_yaml = is_yaml(file) && (is_for_helm || convention.is_none());
@@ -92,7 +92,7 @@ fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Dia
         let mut finding =
             Rule::for_reader_message(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());
         if warning.code == "yaml-tag" {
-            // The program that reads the file probably knows the tag.
+            // Only a note, because the program that reads the file probably knows the tag.
             finding.severity = Severity::Note;
         }
         findings.push(finding);
@@ -134,7 +134,7 @@ fn in_overrides(
                 findings: Vec::new(),
             };
             overrides.check(&layer.values, &merged);
-            // An alias repeats the findings of its anchor.
+            // An alias repeats the findings of its anchor, so keep one for each location.
             overrides.findings.sort_by_key(|finding| (location(finding).start, finding.code));
             overrides.findings.dedup_by_key(|finding| (location(finding).start, finding.code));
             findings.extend(overrides.findings.into_iter().map(|finding| (id, finding)));
@@ -150,7 +150,7 @@ struct Overrides<'o> {
     layer: &'o Layer,
     /// Values that may be below this file too: the defaults of subcharts, and files whose place Strata cannot guess.
     possible_layers: &'o [Map],
-    /// It is empty if the file has no anchors.
+    /// The layout of the file, to find the entries that an alias shares. It is empty if the file has no anchors.
     outline: Outline,
     mentions: Mentions<'o>,
     /// The keys that lead to the current entry.

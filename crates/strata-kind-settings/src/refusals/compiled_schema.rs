@@ -52,7 +52,7 @@ impl Compiled {
             let warning = Diagnostic::warning("settings-unknown", message);
             warning.hint("Strata fetches no schema; copy those parts into the file")
         });
-        // Helm takes the newest draft for an address without a version, such as `http://json-schema.org/schema#`.
+        // Helm takes the newest draft for an address without a version, such as `http://json-schema.org/schema#`. So drop that address.
         if Draft::default().detect(&schema) == Draft::Unknown
             && let Some(keywords) = schema.as_object_mut()
         {

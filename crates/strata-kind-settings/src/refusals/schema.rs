@@ -29,7 +29,7 @@ pub(crate) const FACT: &str = "schemas";
 pub(super) struct Schemas<'f> {
     fleet: &'f LayeredFleet,
     compiled: BTreeMap<String, Result<Rc<Compiled>, Diagnostics>>,
-    /// They name the parts of schemas that were not checked.
+    /// Warnings about the parts of schemas that were not checked.
     pub notices: Diagnostics,
 }
 
@@ -210,7 +210,7 @@ impl Check<'_> {
         if self.is_partial() || self.lacks_defaults(path) {
             return None;
         }
-        // A layer that has the key has deleted it with `null`.
+        // Point at the `null` that deletes the key, if a layer has one. Otherwise point at the parent, or at the start of the last layer.
         let mut place = span(parent.origin());
         let mut last_start = Span::NONE;
         for layer in self.fleet.table.layers_of(self.host) {

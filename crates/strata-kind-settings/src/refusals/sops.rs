@@ -21,7 +21,7 @@ const METADATA: &str = "sops";
 /// A file of `sops`, as it is written.
 struct EncryptedFile {
     metadata: Map,
-    /// In the order of the file.
+    /// The values outside the metadata, in the order of the file.
     scalars: Vec<Scalar>,
 }
 
@@ -273,6 +273,6 @@ fn error(reason: &str, at: Origin) -> Diagnostic {
     let error =
         Diagnostic::error("sops-edited", format!("`sops` cannot decrypt the file: {reason}"));
     let hint = "undo the edit, and make it with `sops edit` or `sops set`";
-    // The line may have a secret that someone has typed in.
+    // Do not quote the line, because it may have a secret that someone has typed in.
     Diagnostic { hide_source: true, ..error.at(span(at), "").hint(hint) }
 }

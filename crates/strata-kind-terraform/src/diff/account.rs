@@ -211,11 +211,11 @@ impl<'a> FileAccount<'a> {
         let gap = if is_absent { Gap::SUBMODULE } else { Gap::FILE };
         let mut mentions = self.plausible_mentions(file);
         if file.is_looked_at {
-            // With `source = "a.zip"` beside `etag = filemd5("a.zip")`, the difference already shows the change.
+            // With `source = "a.zip"` beside `etag = filemd5("a.zip")`, a difference shows the change. Without one, a mention leaves a gap.
             let is_covered = found != FoundChanges::None || mentions.is_empty();
             return if is_covered { Ok(Evidence::Compared) } else { Err(gap) };
         }
-        // Any string may look like the directory of a module. The diff shows this code, and asks for a plan anyway.
+        // Any string may look like a module's directory. Ignore such arguments: the diff shows this code, and asks for a plan anyway.
         if file.is_loaded && found == FoundChanges::Planned {
             mentions.retain(|mention| mention.kind != MentionKind::Argument);
         }
@@ -333,7 +333,7 @@ impl<'a> FileAccount<'a> {
             let fits_stack = match &names {
                 Some(names) if is_named_tfvars => names.iter().any(is_declared),
                 Some(names) => !names.is_empty() && names.iter().all(is_declared),
-                // A file that does not parse may be encrypted.
+                // A file that does not parse may be encrypted, so only its name can tell.
                 None => is_named_tfvars,
             };
             if fits_stack

@@ -52,7 +52,7 @@ impl ShownPaths {
     pub(super) fn of<'c>(changes: impl IntoIterator<Item = &'c Change>) -> Self {
         let mut paths = BTreeSet::new();
         for Change { edit, .. } in changes {
-            // A move says nothing about the values.
+            // A move says nothing about the values, so its path does not count as shown.
             let is_only_fate = edit.fate.is_some() && edit.kind == Kind::Changed;
             if !is_only_fate {
                 paths.insert(without_keys(&edit.path));

@@ -36,7 +36,7 @@ fn confirms(other: &Edit, edit: &Edit) -> bool {
     if other.kind != edit.kind || other.fate != edit.fate {
         return false;
     }
-    // A resource that comes or goes in any workspace may have other arguments in each.
+    // A resource that comes or goes may have other arguments in each workspace, so compare the values only if it stays.
     edit.kind != Kind::Changed || other.new == edit.new
 }
 

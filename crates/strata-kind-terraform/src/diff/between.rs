@@ -94,7 +94,7 @@ impl<'b> BetweenStacks<'b> {
         let old = self.boundary(DiffSide::Old, paired);
         let old = old.as_deref();
         let has_existed = paired.stacks.old.is_some_and(|old| self.context.checkouts.old.has(old));
-        // If the old version does not load, nothing tells which errors are new.
+        // If the old version does not load, nothing tells which errors are new, so report none.
         let is_old_broken = has_existed && old.is_none();
         if is_old_broken || new.may_be_excluded || self.context.examples.contains(paired.name) {
             return Vec::new();
@@ -121,7 +121,7 @@ impl<'b> BetweenStacks<'b> {
         let mut newly_unset = Vec::new();
         let mut unset_before = Vec::new();
         for (name, variable) in &new.variables {
-            // Secrets usually come from the environment, except in a stack for tests.
+            // Skip secrets: they usually come from the environment, even if a sibling for tests sets them in a file.
             if !variable.is_unset || variable.is_secret || secret_names.is_secret_name(name) {
                 continue;
             }
@@ -145,7 +145,7 @@ impl<'b> BetweenStacks<'b> {
         siblings.retain(|(_, sibling)| !unset_before.iter().any(|name| sibling.writes(name)));
         let setter_of = |name: &str| siblings.iter().find(|(_, sibling)| sibling.writes(name));
         if old.is_none() {
-            // A new file with a few values may be a part of some environment, and no stack at all.
+            // A new file may be only a part of an environment. So require what all siblings set, and only if it lacks no more than it sets.
             newly_unset.retain(|name| siblings.iter().all(|(_, sibling)| sibling.writes(name)));
             let written = new.variables.keys().filter(|name| new.writes(name)).count();
             if newly_unset.iter().filter(|name| setter_of(name).is_some()).count() > written {

@@ -34,7 +34,7 @@ pub(super) fn doubt_without_instances(changes: &mut [Change], sides: &OldAndNew<
 /// Marks the changed settings of a block as repetitions if the whole block comes or goes.
 pub(super) fn mark_in_whole_blocks(changes: &mut [Change], sides: &OldAndNew<EvaluatedSide>) {
     let blocks = LazyCell::new(|| sides.as_ref().map(block_addresses));
-    // A block that moves has its address on only one side too, but its settings still count.
+    // A block that moves has its address on only one side too, but its settings still count. So also require an addition or a removal.
     let mut added_or_removed = BTreeSet::new();
     for Change { edit, .. } in &*changes {
         if matches!(edit.kind, Kind::Added | Kind::Removed) && edit.path == edit.key {

@@ -16,14 +16,12 @@ use super::pairing::PairedStack;
 use super::paths::{aliases, defines_units, is_in_any, is_incidental, is_terraform_file};
 use super::unseen::may_read_unseen;
 
-/// The paths of all changed files.
 pub(super) struct ChangedPaths<'c> {
     pub files: Vec<ChangedPath<'c>>,
     /// The absolute path of the top of the repository.
     pub top: &'c str,
 }
 
-/// The paths of one changed file.
 pub(super) struct ChangedPath<'c> {
     pub absolute: &'c str,
     /// Its own path and those that lead to it through links, from the top of the repository.
@@ -74,7 +72,7 @@ impl<'c> ChangedPaths<'c> {
     }
 
     fn touches_any<'p>(&self, mut paths: impl Iterator<Item = &'p String>) -> bool {
-        // A changed link or submodule may also be above a directory.
+        // A changed link or submodule may also be above a directory, so test both directions.
         let are_nested = |one, other| below(one, other).is_some() || below(other, one).is_some();
         paths.any(|own| self.all().any(|changed| are_nested(own, changed)))
     }

@@ -77,7 +77,7 @@ impl StackComparer<'_> {
         found.changes.extend(refusals);
         let paths = self.request.paths;
         if !paths.is_empty() {
-            // A difference outside the paths explains a concern just as well.
+            // A difference outside the requested paths explains a concern just as well, so collect `shown` before dropping those.
             let shown = ShownPaths::of(&found.changes);
             found.fallback.retain(|doubt| paths.may_include(&doubt.edit) && !shown.covers(doubt));
             found.changes.retain(|change| paths.may_include(&change.edit));
@@ -201,7 +201,7 @@ impl StackComparer<'_> {
                 // The item is neither new nor gone: one side could not list the instances.
                 continue;
             } else if !moved_blocks.is_empty() && address.rsplit('.').next() == Some("moved") {
-                // The moves themselves say more than the `moved` blocks.
+                // Skip the `moved` blocks, because the moves that they cause are shown and say more.
                 continue;
             }
             if let Some(former) = former_addresses.get(address) {
@@ -267,7 +267,7 @@ impl StackComparer<'_> {
     ) {
         let (path, part) = match doubt.path.get(value) {
             Some(part) => (path_in(item, doubt.path.steps()), part),
-            // A path into a secret would show its shape.
+            // The path leads into a secret, and would show its shape. So name the whole item instead.
             None => (item.address.clone(), value),
         };
         if changes.iter().any(|change| change.edit.path == path) {

@@ -47,11 +47,11 @@ fn carry_over(
             continue;
         }
         let may_exist_in_target = match target_side {
-            // A new workspace or root is a new stack, but a variable file that is repaired is not.
+            // Only a stack with variable files may have been missed, as when one is repaired. A new workspace or root is really new.
             DiffSide::Old => !stack.var_files.is_empty() && stack.workspace.is_none(),
             DiffSide::New => true,
         };
-        // `align_units` has decided on the variants of a unit.
+        // Skip a directory with `terragrunt.hcl`, because `align_units` has already decided which stacks a unit has.
         if may_exist_in_target
             && !exists(&path::join(&stack.directory, "terragrunt.hcl"))
             && has_module(target_files, &repository.locate(&stack.directory))
@@ -86,7 +86,7 @@ fn drop_modules_of_units(
             let other_modules = other_survey.reach(stack).directories;
             let own_modules = survey.reach(stack).directories;
             for module in other_modules {
-                // A unit that fails in one environment may still lead to its module in another.
+                // A unit may fail in one environment and reach its module in another. So a reached module without a backend counts too.
                 if !own_modules.contains(&module) || !survey.has_backend(&module) {
                     lost_modules.insert(module);
                 }

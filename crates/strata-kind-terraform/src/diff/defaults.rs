@@ -60,7 +60,7 @@ impl StackPair<'_> {
         }
         let secret_names = self.context.site.settings.secrets();
         for (name, item) in plan.variables() {
-            // A secret comes from the environment even if the repository has all other values.
+            // A secret comes from the environment even if the repository has all other values, so it is no sign of a script.
             if let Ok(value) = &item.value
                 && value.contains_unknown()
                 && !value.contains_marks()

@@ -28,7 +28,7 @@ impl StackPair<'_> {
             })
         };
         let Ok(sides) = both_ok(self.evaluate(recipes)) else {
-            // A file does not parse, and may name a changed one.
+            // A file does not parse, so it may name any changed file. Only a change to documents or comments is sure to miss the stack.
             return self.changes_only_prose().then(StackOutcome::default);
         };
         let outcome = self.compare_sides(&sides);

@@ -174,7 +174,7 @@ impl StackSecrets {
         }
         for secret in &sketch.secrets {
             for (_, leaf) in secret.unmark_deep().0.leaves() {
-                // The plan has the literals, and a stand-in alone is not a secret.
+                // Add only a mix of text and stand-ins: the plan already has the literals, and a stand-in alone is not a secret.
                 if leaf.as_str().is_some_and(|text| !is_literal_or_reference(text)) {
                     self.filter.texts.add_declared("", leaf);
                 }
@@ -358,7 +358,7 @@ fn add_replaced_by_sops(plan: &Plan, other: &Plan, found: &mut Vec<Value>) {
 fn sensitive_numbers(side: &EvaluatedSide) -> BTreeSet<String> {
     let secrets = side.plans().flat_map(|plan| &plan.review.secrets);
     let scalars = secrets.map(|secret| secret.unmark_deep().0);
-    // The type of a variable can turn a number into a string.
+    // The type of a variable can turn a number into a string, so go by the text.
     let texts = scalars.filter_map(|secret| scalar_text(&secret).map(String::from));
     texts.filter(|text| text.parse::<i64>().is_ok()).collect()
 }

@@ -113,7 +113,7 @@ fn says_as_much(planned: &Change, sketched: &Change) -> bool {
         return false;
     }
     if has_placeholder(planned) {
-        // A placeholder names a plain reference just as well.
+        // A placeholder names a plain reference just as well, so the sketch says more only if it has text around its stand-ins.
         return planned.edit.kind == Kind::Changed
             && strings(sketched).all(is_literal_or_reference);
     }
@@ -278,7 +278,7 @@ impl<'i> SketchedItem<'i> {
 ///
 /// Returns `None` if a sketch may be wrong there: a value has no known cause, or depends on a condition.
 fn names_of_causes(item: &Item, outer: &[Step]) -> Option<Vec<Vec<String>>> {
-    // The instance itself may not exist.
+    // With `[*]`, the instance itself may not exist, so no difference in it is certain.
     if item.address.contains("[*]") {
         return None;
     }

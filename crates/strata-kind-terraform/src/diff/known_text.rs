@@ -27,7 +27,7 @@ pub(super) fn add(changes: &mut [Change], sides: &OldAndNew<EvaluatedSide>) {
             let Edit { key, path, kind, role, fate, old, new, .. } = edit;
             let state = if side == DiffSide::Old { old } else { new };
             let State::Value(value) = state else { continue };
-            // A changed string has its own sketch, and a destroyed resource shows no values.
+            // Skip a changed string, which gets its sketch from `illustrate`, and a destroyed resource, which shows no values.
             let is_resource_gone = *kind == Kind::Removed && fate.is_some();
             if *kind == Kind::Changed || is_resource_gone || *role == Role::Repeated {
                 continue;

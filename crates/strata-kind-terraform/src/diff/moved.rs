@@ -37,19 +37,23 @@ pub(super) fn follow_moves(
     revisions: &Sides,
 ) -> BTreeSet<String> {
     let mut open = OldAndNew::from_fn(|side| candidates(found, side, surveys, changed, boundaries));
-    // Most stacks keep both their name and their state.
+    // Pair the stacks in four passes, from the strongest evidence to the weakest. Each pass removes its pairs from `open`.
+    // 1. The same name, and no sign of another state. Most stacks are paired here, and need no new name.
     take_pairs(&mut open, |old, new| {
         old.stack.name == new.stack.name && !has_other_state(old, new)
     });
+    // 2. The same backend and the same options, under another name.
     let mut new_names = take_pairs(&mut open, |old, new| {
         old.state.likeness(&new.state) == Likeness::Same && has_same_options(old.stack, new.stack)
     });
     new_names.extend(take_pairs(&mut open, |old, new| {
-        // The stacks of one root module often share its backend, and get their keys from `-backend-config`.
+        // 3. The same backend in another directory, with other options. The stacks of a root often share its backend, and get their keys
+        // from `-backend-config`. If both have variable files, they may thus be two environments, so one of them must have none.
         old.state.likeness(&new.state) == Likeness::Same
             && old.stack.directory != new.stack.directory
             && (old.stack.var_files.is_empty() || new.stack.var_files.is_empty())
     }));
+    // 4. The backends do not tell, and each name is on one side only: git's renames decide.
     let renames = LazyCell::new(|| revisions.renames());
     new_names.extend(take_pairs(&mut open, |old, new| {
         !old.has_namesake
@@ -59,7 +63,7 @@ pub(super) fn follow_moves(
     }));
 
     let taken: BTreeSet<_> = new_names.values().collect();
-    // The old revision may only seem to have a stack of the new name, because the site file lists it.
+    // The site file may list the new name for the old revision too. Drop that stack if its directory did not exist yet.
     let old = &mut found.old.stacks;
     old.retain(|stack| !taken.contains(&stack.name) || boundaries.exists(DiffSide::Old, stack));
     for stack in old {
@@ -154,7 +158,7 @@ fn is_renamed(
     if old.directory == new.directory {
         return has_same_files;
     }
-    // One file proves little, because unrelated stacks often have the same `versions.tf`.
+    // Require that most of the code has moved. One file proves little, because unrelated stacks often have the same `versions.tf`.
     let mut moved = 0;
     let mut lost = 0;
     for file in changed.all() {

@@ -120,7 +120,7 @@ impl StackPair<'_> {
             self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
         }
         if sides.new.lacks_blocks {
-            // Only the blocks show which inputs are used as secrets.
+            // Only the blocks show which inputs are used as secrets. So if there is anything to show, compare again with the blocks.
             if outcome.needs_plan() || hiding::may_show_secret(&outcome.changes) {
                 return self.compare(Way::Any);
             }
@@ -138,7 +138,7 @@ impl StackPair<'_> {
     fn would_have_failed(&self, outcome: &StackOutcome) -> bool {
         let has_new_error =
             outcome.changes.planned.iter().any(|change| change.edit.kind == Kind::Fails);
-        // A new workspace is really new, and the old code need not know it.
+        // Skip a stack with a workspace: a new workspace is really new, and the old code need not know it.
         if !has_new_error || self.stacks.new.is_none_or(|stack| stack.workspace.is_some()) {
             return false;
         }
@@ -196,7 +196,6 @@ impl StackPair<'_> {
         }
     }
 
-    /// Compares two sides that have loaded.
     pub(super) fn compare_sides(&self, sides: &OldAndNew<EvaluatedSide>) -> StackOutcome {
         let context = self.context;
         let (changes, verdicts) = self.changes_and_verdicts(sides);
@@ -247,7 +246,7 @@ impl StackPair<'_> {
         let comparer = StackComparer { changed_reads, request, sources, has_site: true };
         let StackDifferences { mut changes, fallback, failing, .. } = comparer.compare(sides);
         if has_unread_code(sides) {
-            // The item `inputs` shows the same changes.
+            // Drop the changes of variables and locals, because the unit's item `inputs` shows the same ones.
             changes.retain(|change| !is_input(change));
         }
 
@@ -315,7 +314,7 @@ impl StackPair<'_> {
         if !checkout.has(stack) {
             return None;
         }
-        // The site file may be newer than the old revision, and list a variable file that did not exist yet.
+        // The site file may be newer than the old revision. If it lists a variable file that did not exist yet, the stack is new.
         let is_missing = |file: &String| {
             let Checkout { files, repository, .. } = checkout;
             !files.exists(&repository.locate(file)) && !repository.ignores(&**files, file)
@@ -416,7 +415,7 @@ fn tidy(changes: &mut StackChanges) {
 
 /// Writes `(repository)` for the absolute path of the checkout, which is long and differs on each machine.
 fn shorten_paths(state: &mut State, top: &str) {
-    // A path as short as `/app` may as well be one in a container.
+    // Leave a `top` as short as `/app` alone, because the same path in a value may be one in a container.
     if top.matches('/').count() <= 1 {
         return;
     }

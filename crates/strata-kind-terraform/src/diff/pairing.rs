@@ -47,7 +47,7 @@ impl StackSite {
     ) -> Result<OldAndNew<FoundStacks>, Diagnostics> {
         let find = |side| self.stacks_in(sides.settings[side].as_ref(), &surveys[side]);
         let mut found = both_ok(OldAndNew::from_fn(find))?;
-        // An edit of `atlantis.yaml` may really add or remove a stack.
+        // Do not align the guesses if `atlantis.yaml` has changed, because that edit may really add or remove a stack.
         if found.new.is_guessed && !changed.contains(ATLANTIS_FILE) {
             align_guesses(&mut found, surveys, &sides.files(), &self.repository);
         }
@@ -82,7 +82,7 @@ impl StackSite {
             missing = self.guessed(survey)?.stacks;
             missing.retain(|guess| is_changed_and_unlisted(guess, known, survey, changed));
         }
-        // The guess never takes a module among examples or tests for a root, even if it has a backend.
+        // The guess never takes a module among examples or tests for a root. Add such a module here if it changes and has a backend.
         for directory in &listing.modules {
             let is_changed_root = changed.has_file_in(directory)
                 && survey.has_backend(directory)

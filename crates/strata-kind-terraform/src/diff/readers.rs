@@ -23,7 +23,7 @@ impl BetweenStacks<'_> {
         }
         let mut sources = Vec::new();
         for (position, paired) in self.all.iter().enumerate() {
-            // The state of a retired stack stays as it is.
+            // A retired stack has no new boundary, and is no source: its state stays as it is.
             if outcomes[position].may_change_any_output()
                 && let Some(boundary) = self.boundary(DiffSide::New, paired)
             {
@@ -127,7 +127,6 @@ impl BetweenStacks<'_> {
         sources
     }
 
-    /// Returns the absolute path of a stack's directory.
     pub(super) fn absolute(&self, stack: &StackDefinition) -> String {
         path::join(&self.context.revisions.changes.root, &stack.directory)
     }

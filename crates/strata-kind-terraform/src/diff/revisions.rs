@@ -75,7 +75,7 @@ impl StackSite {
         sources: &Arc<SourceMap>,
     ) -> Result<SiteDiff, Diagnostics> {
         let files = revisions.files();
-        // A submodule that is not checked out may have the code. An old revision may predate a stack.
+        // Refuse a listed stack only if no version has its code, as a revision may predate it. An absent submodule may have the code too.
         if revisions.changes.absent.is_empty() {
             let errors = self.stacks_without_code(&[&*files.new, &*files.old, &Disk::unconfined()]);
             if !errors.is_empty() {
@@ -93,7 +93,7 @@ impl StackSite {
         if Arc::ptr_eq(sources, &shared.sources) {
             return result;
         }
-        // The caller lacks the files that the errors point into.
+        // The errors point into another site's source map, which the caller lacks. So turn their locations into notes.
         result.map_err(|errors| with_notes(errors, &shared.sources))
     }
 
@@ -255,7 +255,7 @@ impl DiffContext<'_> {
         let has_readers_of_states = self.all.iter().any(PairedStack::reads_states);
         parallel::map_deep(self.all, |paired| {
             let is_selected = selected.iter().any(|other| other.name == paired.name);
-            // A stack that is not selected may have an output for one that is.
+            // A stack that is not selected is still needed if a selected one may read its outputs, through a state or as a unit.
             let is_needed = is_selected || has_readers_of_states || self.is_unit(paired);
             match affected.get(paired.name) {
                 Some(&way) if is_needed => self.pair(paired).compare(way),

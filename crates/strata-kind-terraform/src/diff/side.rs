@@ -5,6 +5,11 @@
 //! * Both enter only the installed or fetched modules that both have. Otherwise, all of a module would seem to come or go.
 //! * The new side is evaluated first. To save time, the old side borrows from it the items of the blocks that no
 //!   difference can reach. If that holds for every block, neither side evaluates any.
+//! Each step of the evaluation adds one concern, and calls the next:
+//!
+//! 1. `evaluate_both` and `evaluate_reached` start the trail, and `of_recipes` gives both recipes the same options.
+//! 2. `of_comparable_recipes` decides which modules and blocks to skip, and whether the old side may borrow.
+//! 3. For one side, `evaluate_without` leaves out those modules, and `evaluate` makes the plans.
 //!
 //! A *trail* follows secrets through an evaluation, and records each line of a result that has one. `hiding` uses it.
 
@@ -192,7 +197,7 @@ impl EvaluatedSide {
 
     /// Whether the old side may borrow items from this new side.
     fn may_lend_items(&self, revisions: Option<&Sides>) -> bool {
-        // Past the limit on instances, an item fails because of other blocks.
+        // The limit on instances counts all blocks together. So past it, even the item of an unchanged block may differ on the old side.
         for item in self.plans().flat_map(|plan| &plan.items) {
             if let Err(errors) = &item.value
                 && errors.iter().any(|error| error.code == "module-limit")
@@ -208,9 +213,10 @@ impl EvaluatedSide {
         let old_files = revisions.files().old;
         for path in &revisions.changes.changed {
             for alias in aliases(Path::new(path), &revisions.changes) {
+                // The new side has the file if it loaded it, which may be through the link `alias`. `path` is the file itself.
                 let is_on_both_sides = self.plan.loaded.contains(&alias) && old_files.exists(path);
                 for looked_at in self.plans().flat_map(|plan| &plan.read_by_modules) {
-                    // A function that lists a directory sees whether a file is there.
+                    // A function that lists a directory sees a file come or go. Assume that this one does, unless both sides have it.
                     let may_change_listing = !is_on_both_sides && alias.starts_with(looked_at);
                     if may_change_listing || looked_at.starts_with(&alias) {
                         return true;
@@ -234,7 +240,7 @@ impl EvaluatedSide {
     /// Lists the lines that have a guessed secret, a private key or the password of a URL.
     pub(super) fn lines_with_secrets(&self) -> BTreeSet<SecretLine> {
         let Some(trail) = &self.trail else { return BTreeSet::new() };
-        // An input may have turned out to be a secret only later, as in `password = var.stage`.
+        // An argument such as `password = var.stage` makes a secret of a variable that was evaluated earlier. So record those again.
         for (name, value) in &self.plan.review.arguments {
             trail.add_named(name.as_str().unwrap_or_default(), value);
         }
@@ -246,14 +252,15 @@ impl EvaluatedSide {
         trail.lines()
     }
 
-    /// Whether a new trail finds a secret without a mark in an item, or in the argument of a call.
+    /// Whether an item or an argument has a value that `trail` looks for. `hiding` passes a second trail, for the inputs that the
+    /// finished plans use as secrets. The side's own trail could not follow those, because it started before they were known.
     pub(super) fn has_input_on(&self, trail: &SecretTrail) -> bool {
         let items = self.plan.items.iter().filter_map(|item| item.value.as_ref().ok());
         let mut values = items.chain(self.plan.review.arguments.iter().map(|(_, value)| value));
         values.any(|value| trail.finds_secret_in(value))
     }
 
-    /// Evaluates the items again, only to follow a trail.
+    /// Evaluates all items again, so that `trail` records the lines that are computed from its secrets. See `has_input_on`.
     pub(super) fn evaluate_again(&self, trail: &SecretTrail) {
         let Some(mut recipe) = self.recipe.clone() else { return };
         recipe.inputs.skipped = Unreached::default();

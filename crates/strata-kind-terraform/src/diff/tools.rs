@@ -102,7 +102,7 @@ impl PlanRun<'_> {
         steps.push(shell::change_to(&self.directory));
         let command = if self.runs_all { "run --all plan" } else { "plan" };
         steps.push(format!("{} {command} {}", self.program(), self.options()));
-        // To a shell, `((` starts arithmetic.
+        // To a shell, `((` starts arithmetic, so put a space between two opening parentheses.
         let start = if self.generate_in.is_some() { "( " } else { "(" };
         format!("{start}{})  # {}", steps.join(" && ").trim_end(), self.stack.name)
     }

@@ -120,7 +120,7 @@ impl<'d> Node<'d> {
             return Ok(());
         }
         let all = self.fill(&Map::default(), Nulls::Stay)?;
-        // The first import wins.
+        // The first import wins, so each later one goes below those before it.
         let mut imported = Map::default();
         for (dependency, _) in &self.children {
             for import in &dependency.imports {
@@ -174,7 +174,7 @@ impl<'d> Node<'d> {
     }
 }
 
-/// A condition wins over the tags. One true tag is enough.
+/// Whether a subchart is turned on. A condition wins over the tags, and one true tag is enough.
 fn is_enabled(dependency: &Dependency, values: &Map, tags: &Map) -> bool {
     for path in &dependency.conditions {
         if let Some((last, outer)) = path.split_last()
@@ -220,7 +220,7 @@ fn with_defaults(given: &Map, defaults: &Map, is_root: bool) -> Map {
                 entries.push(Entry { value: value.at(default.value.origin()), ..*default });
             }
             (Some(own), Some(lower)) if let Some(upper) = own.value.as_map() => {
-                // An empty map sets nothing.
+                // An empty map sets nothing, so the entry keeps the location of the default.
                 let winner = if upper.is_empty() { default } else { own };
                 let value = Value::map(with_defaults(upper, lower, false));
                 entries.push(Entry { value: value.at(winner.value.origin()), ..*winner });

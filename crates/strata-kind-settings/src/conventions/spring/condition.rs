@@ -112,7 +112,6 @@ impl Condition {
         fits_platform && (!self.needs_profiles() || alternatives.any(|one| one.holds(profiles)))
     }
 
-    /// Lists the profiles that it names.
     pub(super) fn profiles(&self) -> Vec<String> {
         let mut names = Vec::new();
         for name in self.text.split(['!', '&', '|', '(', ')', ',']).map(str::trim) {

@@ -65,7 +65,7 @@ pub(crate) fn spring_environments(files: &dyn Files, directory: &str) -> Vec<Spr
     let mut used = BTreeSet::new();
     let mut skipped = Vec::new();
     let mut seen = BTreeSet::new();
-    // Each run looks for the same few files, and most of them are missing.
+    // Remember which files exist: each run looks for the same few, and most of them are missing.
     let probed = RefCell::new(BTreeMap::new());
     let exists = |file: &str| {
         *probed.borrow_mut().entry(file.to_owned()).or_insert_with(|| files.exists(file))
@@ -97,7 +97,7 @@ fn next_combination(
     skipped: &mut Vec<(String, PlacedSection)>,
     used: &BTreeSet<(String, usize)>,
 ) -> Option<String> {
-    // The first reader of a file needs the fewest other profiles.
+    // Try `default` first, because the first reader of a file needs the fewest other profiles. The loop pops from the end.
     skipped.sort_by_key(|(reader, _)| std::cmp::Reverse((reader != DEFAULT, reader.clone())));
     while let Some((reader, placed)) = skipped.pop() {
         if !used.contains(&(placed.file.clone(), placed.position))
@@ -207,7 +207,7 @@ fn place_of(placed: &PlacedSection, path: &[&str]) -> Option<Span> {
     Some(span(property.value.origin()))
 }
 
-/// A secret has no text here, so it never reaches the name of an environment or a message.
+/// Splits a scalar at its commas. A secret gives no names, so it never reaches the name of an environment or a message.
 fn names_in(value: &Value) -> Vec<String> {
     if !value.marks().is_empty() {
         return Vec::new();

@@ -173,7 +173,7 @@ impl Pass<'_, '_> {
         }
     }
 
-    /// `is_for_profile` is set for the file of a profile, and for its imports.
+    /// Adds the sections and imports of a file, once. `is_for_profile` is set for the file of a profile, and for its imports.
     fn read_file(&mut self, file: &str, is_for_profile: bool, depth: usize) {
         if !(self.exists)(file) || self.run.files.iter().any(|read| read == file) {
             return;

@@ -81,7 +81,7 @@ impl<'r> Resolver<'r> {
         Ok(filled.as_map().cloned().unwrap_or_default())
     }
 
-    /// Returns `None` if the value has no placeholder.
+    /// Fills the placeholders of one scalar. Returns `None` if it has none.
     pub(super) fn fill(&mut self, value: &Value) -> Result<Option<Value>, Diagnostics> {
         if !has_placeholder(value) {
             return Ok(None);
@@ -135,7 +135,7 @@ impl<'r> Resolver<'r> {
             name.contains("${") || OF_THE_RUN.iter().any(|start| name.starts_with(start));
         let definition = if is_of_run { None } else { self.definition(&name) };
         let filling = match (&definition, default) {
-            // `PORT: ${PORT}` works if the environment sets the name.
+            // A name that refers to itself, as in `PORT: ${PORT}`, works if the environment sets it. So leave it unfilled.
             (Some(value), _) if self.open.contains(&value.origin()) => None,
             (Some(value), _) => {
                 self.marks |= value.marks();
@@ -148,7 +148,7 @@ impl<'r> Resolver<'r> {
             (None, _) => None,
         };
         self.placeholders.push(Placeholder {
-            // Once a secret is involved, the name may be a part of it.
+            // Once a secret is involved, the name may be a part of it, so hide the name.
             name: if self.marks.is_empty() { name } else { "…".to_owned() },
             asked_at: self.asked_at,
             found_at: definition.map(|value| value.origin()),
@@ -201,7 +201,7 @@ fn has_placeholder(value: &Value) -> bool {
     value.reveal(value.marks()).as_str().is_some_and(|text| text.contains("${"))
 }
 
-/// Spring has an empty string for `null` and for an empty collection.
+/// Returns the text that Spring inserts for a value. That is empty for `null` and for an empty collection.
 fn text_of(value: &Value) -> String {
     let value = value.reveal(value.marks());
     match value.as_str() {

@@ -33,7 +33,7 @@ pub(super) fn parse(file: &SourceFile, is_latin_1: bool) -> Result<Vec<Section>,
                     sections.push(std::mem::take(&mut section));
                 }
             } else {
-                // This comment may follow a separator, which then does not count.
+                // A separator does not count if a comment follows it. If this comment follows one, continue the previous section.
                 if section.properties.is_empty() {
                     section = sections.pop().unwrap_or_default();
                 }
@@ -143,7 +143,7 @@ impl Scanner<'_> {
         Ok(())
     }
 
-    /// Spring takes each byte for a character, even in a file that is UTF-8.
+    /// Appends a character as Spring reads it. Spring takes each byte for a character, even in a file that is UTF-8.
     fn push(&self, character: char, units: &mut Vec<u16>) {
         if self.is_latin_1 {
             units.push(character as u16);

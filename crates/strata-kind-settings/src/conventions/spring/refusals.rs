@@ -13,7 +13,7 @@ use crate::conventions::{Convention, PlacedSection, REFUSED};
 /// The elements of a list in the highest section that has any.
 #[derive(Default)]
 struct WrittenList {
-    /// As it is written.
+    /// The name of the list, as it is written.
     name: String,
     section: usize,
     elements: BTreeMap<u64, Span>,

@@ -84,14 +84,14 @@ fn by_yaml_1_1(file: &SourceFile, value: &Value) -> Value {
         return Value::string("");
     }
     let Some(text) = written(file, value) else { return value.clone() };
-    // Only a tag such as `!!str` makes a string of such digits.
+    // Only a tag such as `!!str` makes a string of plain digits. It holds in YAML 1.1 too, so keep the string.
     if value.as_str().is_some() && text.bytes().all(|byte| byte.is_ascii_digit()) {
         return value.clone();
     }
     match difference(text, false) {
         Some(Difference::Number) if text.contains(':') => base_60(text).unwrap_or(value.clone()),
         Some(Difference::Text) if !text.contains(['e', 'E']) => Value::string(text),
-        // Helm's reader has the same booleans and numbers.
+        // Read the scalar again with Helm's reader, which has the same booleans and numbers as Spring's.
         Some(Difference::Boolean | Difference::Octal | Difference::Number) => {
             let scalar = SourceFile::without_place("", text.into());
             let read = yaml::read(&scalar, Flavor::Helm, &Limits::default());
