@@ -7,6 +7,7 @@ use crate::{Outcome, Reboot};
 
 /// The difference between a resource and the host. It has no steps if there is none.
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+#[derive(Default)]
 pub(crate) struct Change {
     pub(crate) outcome: Outcome,
     /// Short phrases for the resource's line, such as `mode 0644 -> 0600`.
@@ -37,20 +38,7 @@ impl Change {
     }
 
     pub(crate) fn new(outcome: Outcome) -> Self {
-        Self {
-            outcome,
-            actions: Vec::new(),
-            diff: None,
-            writes_secret: false,
-            also: Vec::new(),
-            is_bookkeeping: false,
-            is_upkeep: false,
-            is_done: false,
-            reboot: None,
-            steps: Vec::new(),
-            originals: Vec::new(),
-            removals: Vec::new(),
-        }
+        Self { outcome, ..Self::default() }
     }
 
     pub(crate) fn action(mut self, action: impl Into<String>) -> Self {

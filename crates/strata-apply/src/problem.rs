@@ -45,9 +45,19 @@ impl Problem {
         Self { kind: ProblemKind::Unknown, ..Self::new(message) }
     }
 
+    /// Refuses a user other than root. The message is "only root can", followed by `action`.
+    pub(crate) fn needs_root(action: &str) -> Self {
+        Self::certain(format!("only root can {action}")).help("run Strata as root")
+    }
+
     /// In a plan, an earlier resource may still remove the cause. Which one would be a guess.
     pub(crate) fn for_now(self) -> Self {
         Self::unknown(format!("for now: {}", self.message))
+    }
+
+    /// Puts `context` and a colon before the message.
+    pub(crate) fn prefixed(self, context: &str) -> Self {
+        Self { message: format!("{context}: {}", self.message), ..self }
     }
 
     pub(crate) fn help(self, help: impl Into<String>) -> Self {

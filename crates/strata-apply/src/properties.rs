@@ -390,6 +390,12 @@ impl<'a> Properties<'a> {
         self.errors
     }
 
+    /// Like [`Self::finish`], but fails if there are errors, which name the resource `id`.
+    pub(crate) fn finish_resource(self, id: &str) -> Result<(), Diagnostics> {
+        let errors: Diagnostics = self.finish().into_iter().map(|error| error.path(id)).collect();
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
+    }
+
     /// Whether an error in this property holds whatever the unknown values are.
     fn can_judge(&self, name: &str) -> bool {
         let is_unknown = |name| self.entry(name).is_some_and(|it| it.value.contains_unknown());

@@ -120,8 +120,13 @@ impl Host {
         Ok(self.table(database)?.local())
     }
 
-    /// Makes a command run as a user, with the variables that `login(1)` would set.
-    pub(crate) fn command_as(&mut self, key: &str, mut command: Command) -> Result<Command> {
+    /// Makes a command run as `user`, if there is one, with the variables that `login(1)` would set.
+    pub(crate) fn command_as(
+        &mut self,
+        user: Option<&str>,
+        mut command: Command,
+    ) -> Result<Command> {
+        let Some(key) = user else { return Ok(command) };
         let user = self.require_account(Database::Users, key)?;
         let variables = [("HOME", &user.home), ("USER", &user.name), ("LOGNAME", &user.name)];
         // In front, so that the command's own `environment` wins.
@@ -131,8 +136,7 @@ impl Host {
             return Ok(command);
         }
         if !own.is_root() {
-            let problem = Problem::certain("only root can run a command as another user");
-            return Err(problem.help("run Strata as root"));
+            return Err(Problem::needs_root("run a command as another user"));
         }
         let all = self.local_accounts(Database::Groups)?;
         let joined = all.filter(|group| group.members.contains(&user.name)).map(|group| group.id);

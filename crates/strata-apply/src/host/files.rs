@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ffi::OsString;
 use std::fs;
-use std::io::{self, Cursor, ErrorKind, Read};
+use std::io::{self, Cursor, ErrorKind, Read, Write as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Component, Path, PathBuf};
 
@@ -171,6 +171,11 @@ impl Files {
         self.resolve(path, true, &mut 0).or_cannot("read", path)
     }
 
+    /// Where `path` leads, or `path` itself if that cannot be read.
+    pub(crate) fn resolved(&self, path: &Path) -> PathBuf {
+        self.target(path).map_or_else(|_| path.to_owned(), |entry| entry.path)
+    }
+
     pub(crate) fn open(&self, file: &Entry) -> Result<Box<dyn Read>> {
         if file.kind() != Some(&FileKind::File) {
             return Err(file.is_not("a file"));
@@ -190,6 +195,11 @@ impl Files {
             return Err(Problem::new(format!("`{}` is larger than 1 GiB", path.display())));
         }
         Ok(bytes)
+    }
+
+    /// Like [`Self::read`], for a file that may be missing.
+    pub(crate) fn read_if_present(&self, path: &Path) -> Result<Option<Vec<u8>>> {
+        if self.target(path)?.exists() { self.read(path).map(Some) } else { Ok(None) }
     }
 
     /// Reads a system file that may be missing.
@@ -221,6 +231,31 @@ impl Files {
                 .extend(Some(Entry { path, metadata, foreign_link: None }).filter(Entry::exists));
         }
         Ok(entries)
+    }
+
+    /// Lists the directory that `path` leads to. Without such a directory, the list is empty.
+    pub(crate) fn list_or_empty(&self, path: &Path) -> Result<Vec<Entry>> {
+        let directory = self.target(path)?;
+        if directory.is_directory() { self.list(&directory.path) } else { Ok(Vec::new()) }
+    }
+
+    /// Replaces one of Strata's own files on disk, atomically and durably.
+    pub(crate) fn write(&self, path: &Path, content: &[u8]) -> Result<()> {
+        let written = disk::Temporary::file(self, path).and_then(|(new, mut file)| {
+            file.write_all(content)?;
+            file.sync_all()?;
+            new.commit()
+        });
+        written.or_cannot("write", path)
+    }
+
+    /// Removes a file from the disk, and tells whether it was there.
+    pub(crate) fn remove_if_present(&self, path: &Path) -> Result<bool> {
+        let exists = self.entry(path)?.exists();
+        if exists {
+            disk::remove(self, path, false).or_cannot("remove", path)?;
+        }
+        Ok(exists)
     }
 
     /// Whether every user can read a resolved path, both today and as planned so far.

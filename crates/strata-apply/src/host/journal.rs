@@ -19,6 +19,7 @@ use crate::original::{Original, PathOriginal, Writing};
 use crate::problem::{Context as _, Result};
 use crate::source::Removal;
 
+#[derive(Default)]
 pub(crate) struct Journal {
     /// `None` once a write has failed. A full disk must not stop the run that would free it.
     file: RefCell<Option<File>>,
@@ -196,13 +197,7 @@ impl PathChange {
 impl Journal {
     /// `file` is open for appending.
     pub(crate) fn new(file: Option<File>) -> Self {
-        Self {
-            file: file.into(),
-            notes: RefCell::default(),
-            has_notes: Cell::new(false),
-            author: RefCell::default(),
-            whole_path: RefCell::default(),
-        }
+        Self { file: file.into(), ..Self::default() }
     }
 
     /// Says who makes the next changes.

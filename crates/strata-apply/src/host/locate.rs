@@ -25,8 +25,7 @@ impl Host {
     /// Finds a command's program. Fails if the command cannot start.
     pub(crate) fn locate(&self, command: &Command) -> Result<PathBuf> {
         if self.is_image() && !geteuid().is_root() {
-            let problem = Problem::certain("only root can run programs in `--root`");
-            return Err(problem.help("run Strata as root"));
+            return Err(Problem::needs_root("run programs in `--root`"));
         }
         if command.login.is_some() && !self.is_image() {
             self.setpriv()?;

@@ -163,8 +163,7 @@ impl Host {
     }
 
     pub(crate) fn declare_private(&mut self, path: &Path) {
-        self.private
-            .insert(self.files.target(path).map_or_else(|_| path.into(), |entry| entry.path));
+        self.private.insert(self.files.resolved(path));
     }
 
     pub(crate) fn is_declared_private(&self, path: &Path) -> bool {
@@ -172,8 +171,7 @@ impl Host {
     }
 
     pub(crate) fn declare_public(&mut self, path: &Path) {
-        self.public
-            .insert(self.files.target(path).map_or_else(|_| path.into(), |entry| entry.path));
+        self.public.insert(self.files.resolved(path));
     }
 
     pub(crate) fn is_declared_public(&self, path: &Path) -> bool {

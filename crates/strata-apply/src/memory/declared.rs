@@ -159,10 +159,7 @@ impl Resolver {
             return path.to_owned();
         };
         if !self.positions.contains_key(directory) {
-            let resolved = host
-                .files
-                .target(directory)
-                .map_or_else(|_| directory.to_owned(), |entry| entry.path);
+            let resolved = host.files.resolved(directory);
             self.positions.insert(directory.to_owned(), self.directories.len());
             self.directories.push((directory.to_owned(), resolved));
         }

@@ -120,10 +120,9 @@ impl RecordFile {
     }
 
     fn read(path: PathBuf, host: &Host) -> Result<Self> {
-        if !host.files.target(&path)?.exists() {
+        let Some(bytes) = host.files.read_if_present(&path)? else {
             return Ok(Self { path, header: None, bytes: Vec::new() });
-        }
-        let bytes = host.files.read(&path)?;
+        };
         let header = Header::of(&bytes).ok_or_else(|| damaged(host, &path))?;
         Ok(Self { path, header: Some(header), bytes })
     }

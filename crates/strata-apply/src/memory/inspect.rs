@@ -102,7 +102,7 @@ impl Item {
             return subject.clone();
         }
         if let Some(Original::Script(script)) = self.snapshots.originals().next() {
-            return Some(script.name().to_owned());
+            return Some(script.name.clone());
         }
         match key {
             ItemKey::Path(path) => Some(shown_path(path, self.is_secret)),

@@ -105,7 +105,7 @@ impl<'j> Judge<'j> {
             }
             _ if item.is_in_its_paths() => Verdict::Obsolete,
             _ if item.has_originals() => self.verdict_of_originals(key, item, start, host),
-            _ if !item.snapshots.are_complete() && key.path().is_some() => {
+            Some(_) if !item.snapshots.are_complete() => {
                 Verdict::Stays("Strata did not create it".to_owned())
             }
             _ if !item.snapshots.are_complete() => {
@@ -262,8 +262,7 @@ impl<'j> Judge<'j> {
             }
             self.kept.entry(needed.clone()).or_insert_with(|| leftover.reason_to_keep());
         }
-        self.units_in_use
-            .extend(dropped.item.service().into_iter().flat_map(|name| name.definers()));
+        self.units_in_use.extend(dropped.item.service().map_or_default(|name| name.definers()));
     }
 
     /// Adds an item that a prune can take to those of this run. Returns the reason if it must wait, although the run is to take it.

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::item::{Item, ItemKey};
 use crate::original::Original;
+use crate::source::dependency_order;
 
 /// A dropped item.
 pub(super) struct Dropped<'r> {
@@ -30,19 +31,12 @@ pub(super) fn sort<'r>(mut items: Vec<(&'r ItemKey, &'r Item)>) -> Vec<Dropped<'
         }
     }
 
-    // Each item comes twice: to queue its dependents, and to take its place. Items of different runs may form a cycle.
-    let mut is_reached = vec![false; items.len()];
-    let mut pending: Vec<_> = (0..items.len()).rev().map(|at| (at, false)).collect();
+    // Items of different runs may form a cycle.
     let mut sorted = Vec::with_capacity(items.len());
-    while let Some((at, is_ready)) = pending.pop() {
-        if is_ready {
-            let (key, item) = items[at];
-            let needs = needs[at].iter().map(|other| items[*other].0.clone()).collect();
-            sorted.push(Dropped { key, item, needs });
-        } else if !std::mem::replace(&mut is_reached[at], true) {
-            pending.push((at, true));
-            pending.extend(dependents[at].iter().rev().map(|other| (*other, false)));
-        }
+    for at in dependency_order(items.len(), |at| &dependents[at]) {
+        let (key, item) = items[at];
+        let needs = needs[at].iter().map(|other| items[*other].0.clone()).collect();
+        sorted.push(Dropped { key, item, needs });
     }
 
     // A service that ran before goes on running, so it comes when its files are back.

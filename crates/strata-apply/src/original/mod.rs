@@ -62,7 +62,7 @@ pub(crate) struct Writing {
     validate: Option<(String, bool)>,
     pub(crate) in_place: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    script: Option<Box<Commands>>,
+    pub(crate) script: Option<Box<Commands>>,
 }
 
 impl Original {
@@ -179,10 +179,6 @@ impl Writing {
 
     pub(crate) fn of_script(commands: Commands) -> Self {
         Self { script: Some(Box::new(commands)), ..Self::default() }
-    }
-
-    pub(crate) fn script(&self) -> Option<&Commands> {
-        self.script.as_deref()
     }
 
     pub(crate) fn validate(&self) -> Option<Command> {

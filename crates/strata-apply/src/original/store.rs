@@ -3,11 +3,10 @@
 //! All owners share that directory. Only the owner of the state can read the files.
 
 use std::collections::HashSet;
-use std::io::Write as _;
 use std::path::PathBuf;
 
 use crate::diff;
-use crate::host::disk::{self, Temporary};
+use crate::host::disk;
 use crate::host::{Entry, Host};
 use crate::problem::{Context as _, Problem, Result};
 use crate::run::create_directories;
@@ -32,12 +31,7 @@ pub(super) fn keep(host: &Host, file: &Entry) -> Result<String> {
     let path = directory(host).join(&digest);
     if !host.files.entry(&path)?.exists() {
         create_directories(host, &directory(host))?;
-        let written = Temporary::file(&host.files, &path).and_then(|(new, mut copy)| {
-            copy.write_all(&content)?;
-            copy.sync_all()?;
-            new.commit()
-        });
-        written.or_cannot("write", &path)?;
+        host.files.write(&path, &content)?;
     }
     Ok(digest)
 }

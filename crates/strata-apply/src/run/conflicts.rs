@@ -29,8 +29,8 @@ pub(super) fn require_compatible_claims(
     } else if !is_corrected {
         return Ok(());
     }
-    let mut errors = Diagnostics::new();
-    errors.extend(Relations::new(all).contradictions().iter().map(|it| it.diagnostic(list)));
+    let contradictions = Relations::new(all).contradictions();
+    let errors: Diagnostics = contradictions.iter().map(|it| it.diagnostic(list)).collect();
     if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 

@@ -1,7 +1,6 @@
 //! The state directory, for programs that keep their own files beside those of a run.
 
 use std::fs::TryLockError;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
@@ -36,13 +35,7 @@ impl StateDirectory {
 
     /// Reads a file, or returns `None` if there is none.
     pub fn read(&self, name: &str) -> Result<Option<Vec<u8>>, Diagnostics> {
-        self.at(name, |host, path| {
-            if host.files.target(path)?.exists() {
-                host.files.read(path).map(Some)
-            } else {
-                Ok(None)
-            }
-        })
+        self.at(name, |host, path| host.files.read_if_present(path))
     }
 
     /// Lists a directory by name. A missing one is empty.
@@ -62,13 +55,7 @@ impl StateDirectory {
 
     /// Removes a file. Returns whether there was one.
     pub fn remove(&self, name: &str) -> Result<bool, Diagnostics> {
-        self.at(name, |host, path| {
-            let exists = host.files.entry(path)?.exists();
-            if exists {
-                disk::remove(&host.files, path, false).or_cannot("remove", path)?;
-            }
-            Ok(exists)
-        })
+        self.at(name, |host, path| host.files.remove_if_present(path))
     }
 
     /// Whether a run holds the lock.
@@ -125,10 +112,5 @@ pub(crate) fn write_state(host: &Host, path: &Path, content: &[u8]) -> Result<()
             let _ = disk::remove(&host.files, &directory.join(entry.file_name()), false);
         }
     }
-    let written = Temporary::file(&host.files, path).and_then(|(new, mut file)| {
-        file.write_all(content)?;
-        file.sync_all()?;
-        new.commit()
-    });
-    written.or_cannot("write", path)
+    host.files.write(path, content)
 }

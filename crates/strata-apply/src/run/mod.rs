@@ -251,11 +251,9 @@ impl<'a> Run<'a> {
         self.gather_packages(index);
         let resource = &self.list[index];
         let generation = self.host.generation;
-        let in_the_way = match &self.memory {
-            Some(memory) => memory.in_the_way_of(resource, &self.host),
-            None => Vec::new(),
-        };
-        let is_new = self.memory.as_ref().is_some_and(|memory| memory.is_new(resource, &self.host));
+        let memory = self.memory.as_ref();
+        let in_the_way = memory.map_or_default(|memory| memory.in_the_way_of(resource, &self.host));
+        let is_new = memory.is_some_and(|memory| memory.is_new(resource, &self.host));
         let noop = resource.mode == Mode::Plan && self.host.options.mode != Mode::Monitor;
         let (host, owed) = if noop {
             let (host, owed) =

@@ -4,7 +4,6 @@
 //! that ends at any moment may cause one refresh too many, but never one too few.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -12,8 +11,7 @@ use rustix::time::{ClockId, clock_gettime};
 use serde_json::{Value as Json, json};
 
 use crate::host::Host;
-use crate::host::disk::{self, Temporary};
-use crate::problem::{Context as _, Problem, Result};
+use crate::problem::{Problem, Result};
 
 const FORMAT: &str = "strata-owed/1";
 
@@ -47,9 +45,8 @@ pub(super) struct Debt {
 impl Owed {
     pub(super) fn load(host: &Host, path: PathBuf) -> Result<Self> {
         let mut owed = Self { path, boot: boot_id(), ..Self::default() };
-        if host.files.target(&owed.path)?.exists()
-            && owed.parse(&host.files.read(&owed.path)?).is_none()
-        {
+        let bytes = host.files.read_if_present(&owed.path)?;
+        if bytes.is_some_and(|bytes| owed.parse(&bytes).is_none()) {
             let path = host.files.on_disk(&owed.path);
             return Err(Problem::new(format!(
                 "`{}` is not in the format `{FORMAT}`",
@@ -130,17 +127,12 @@ impl Owed {
             entry
         });
         let entries: Vec<_> = entries.collect();
-        if !entries.is_empty() {
+        if entries.is_empty() {
+            host.files.remove_if_present(&self.path)?;
+        } else {
             let text =
                 format!("{:#}\n", json!({"format": FORMAT, "boot": self.boot, "owed": entries}));
-            let written = Temporary::file(&host.files, &self.path).and_then(|(new, mut file)| {
-                file.write_all(text.as_bytes())?;
-                file.sync_all()?;
-                new.commit()
-            });
-            written.or_cannot("write", &self.path)?;
-        } else if host.files.entry(&self.path)?.exists() {
-            disk::remove(&host.files, &self.path, false).or_cannot("remove", &self.path)?;
+            host.files.write(&self.path, text.as_bytes())?;
         }
         self.is_dirty = false;
         Ok(())

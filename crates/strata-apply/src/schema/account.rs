@@ -170,11 +170,7 @@ impl Identity {
     fn claims(&self) -> Claims {
         let keys = [self.name.clone()].into_iter().chain(self.id.map(|id| id.to_string()));
         let own = keys.map(|key| Thing::Account(self.database, key)).collect();
-        if self.is_present {
-            Claims { provides: own, ..Claims::default() }
-        } else {
-            Claims { removes: own, ..Claims::default() }
-        }
+        Claims::of(own, self.is_present)
     }
 
     pub(crate) fn read(p: &mut Properties<'_>, database: Database) -> Self {

@@ -2,8 +2,6 @@
 
 use std::path::PathBuf;
 
-use sha2::{Digest as _, Sha256};
-
 use super::Desired;
 use super::claims::{Claims, Declared, Thing};
 use super::download::{REQUEST, Remote, read_checksum};
@@ -94,10 +92,8 @@ fn read_extract_access(p: &mut Properties<'_>) -> Access {
         return Access::default();
     }
     let [owner, group] = ["extract_owner", "extract_group"].map(|name| {
-        let account = p.string(name)?;
-        if account.is_empty() {
-            p.invalid(name, format!("`{name}` is empty"), "give a name or an id, or leave it out");
-        } else if !p.has("extract_parent") {
+        let account = super::path::read_account(p, name)?;
+        if !account.is_empty() && !p.has("extract_parent") {
             p.invalid(name, format!("`{name}` needs `extract_parent`"), "set it, or remove this");
         }
         Some(account)
@@ -187,7 +183,7 @@ impl Source {
                 p.invalid(name, message, "remove one of them");
             }
         }
-        let digest = hex::encode(Sha256::digest(&content.bytes));
+        let digest = crate::diff::sha256_of(&content.bytes);
         if checksum.is_some_and(|checksum| checksum.reveal() != digest) && !p.is_unfetched("source")
         {
             p.invalid("checksum", "`checksum` does not match `source`", "update it or remove it");

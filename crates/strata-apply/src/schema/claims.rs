@@ -127,11 +127,19 @@ impl Swept {
 impl Claims {
     /// The claims of a resource that creates or removes a path. Either way, it needs the directory above.
     pub(crate) fn of_path(path: &Path, is_present: bool) -> Self {
-        let mut claims = Self::default();
-        let own = if is_present { &mut claims.provides } else { &mut claims.removes };
-        own.push(Thing::Path(path.to_owned()));
+        let mut own = vec![Thing::Path(path.to_owned())];
         own.extend(Name::of_file(path).map(Thing::UnitFile));
-        claims.needing(path.parent().map(|parent| Thing::Path(parent.to_owned())))
+        Self::of(own, is_present)
+            .needing(path.parent().map(|parent| Thing::Path(parent.to_owned())))
+    }
+
+    /// The claims of a resource that provides `things`, or removes them if it is absent.
+    pub(crate) fn of(things: Vec<Thing>, is_present: bool) -> Self {
+        if is_present {
+            Self { provides: things, ..Self::default() }
+        } else {
+            Self { removes: things, ..Self::default() }
+        }
     }
 
     /// Gives the paths that decide about contradictions another spelling.

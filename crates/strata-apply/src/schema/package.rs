@@ -58,7 +58,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.require_public("ensure");
     let name = p.name();
     // A leading `-` would be an option, and a leading `~` one of `apt-patterns(7)`.
-    if !name.starts_with(|c: char| c.is_ascii_alphanumeric()) || !name.chars().all(is_allowed) {
+    if !is_name(&name) {
         let help = "start with a letter or digit, then use letters, digits and `._+:~-`; \
                     a version goes in `ensure`";
         p.invalid("name", "`name` is not a valid package name", help);
@@ -105,10 +105,7 @@ fn read_origin(p: &mut Properties<'_>, ensure: &Ensure) -> Origin {
         }
     }
     let release = p.parse("from", "a name such as `bookworm-backports`", |value| {
-        let is_name = |name: &&str| {
-            name.starts_with(|c: char| c.is_ascii_alphanumeric()) && name.chars().all(is_allowed)
-        };
-        value.as_str().filter(is_name).map(str::to_owned)
+        value.as_str().filter(|name| is_name(name)).map(str::to_owned)
     });
     Origin { file: file.filter(|_| !ensure.is_absent()), release, recommends: p.bool("recommends") }
 }
@@ -121,11 +118,7 @@ impl Ensure {
 
 impl Declared for Package {
     fn claims(&self) -> Claims {
-        let own = vec![Thing::Package(self.name.clone())];
-        let claims = match self.ensure {
-            Ensure::Absent | Ensure::Purged => Claims { removes: own, ..Claims::default() },
-            _ => Claims { provides: own, ..Claims::default() },
-        };
+        let claims = Claims::of(vec![Thing::Package(self.name.clone())], !self.ensure.is_absent());
         claims.needing([Thing::Repository]).needing(self.origin.file.clone().map(Thing::Path))
     }
 }
@@ -135,6 +128,10 @@ pub(crate) fn is_version(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_alphanumeric())
         && text.contains(|c: char| c.is_ascii_digit())
         && text.chars().all(|c| is_allowed(c) || c == '^')
+}
+
+fn is_name(text: &str) -> bool {
+    text.starts_with(|c: char| c.is_ascii_alphanumeric()) && text.chars().all(is_allowed)
 }
 
 fn is_allowed(c: char) -> bool {

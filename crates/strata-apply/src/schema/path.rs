@@ -143,17 +143,7 @@ impl Absent {
 impl Access {
     pub(crate) fn read(p: &mut Properties<'_>) -> Self {
         p.instead_of("user", "write `owner`");
-        let [owner, group] = ["owner", "group"].map(|name| {
-            let account = p.string(name)?;
-            if account.is_empty() {
-                p.invalid(
-                    name,
-                    format!("`{name}` is empty"),
-                    "give a name or an id, or leave it out",
-                );
-            }
-            Some(account)
-        });
+        let [owner, group] = ["owner", "group"].map(|name| read_account(p, name));
         Self { owner, group, mode: read_mode(p, "mode") }
     }
 }
@@ -172,6 +162,15 @@ pub(crate) fn read_mode(p: &mut Properties<'_>, name: &'static str) -> Option<u3
         p.invalid(name, format!("`{name}` must be 3 or 4 octal digits"), "for example \"0644\"");
     }
     mode
+}
+
+/// Reads the name or id of a user or group.
+pub(super) fn read_account(p: &mut Properties<'_>, name: &'static str) -> Option<String> {
+    let account = p.string(name)?;
+    if account.is_empty() {
+        p.invalid(name, format!("`{name}` is empty"), "give a name or an id, or leave it out");
+    }
+    Some(account)
 }
 
 impl File {

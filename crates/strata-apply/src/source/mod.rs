@@ -20,7 +20,7 @@ pub use owner::Owner;
 #[cfg(unix)]
 pub(crate) use owner::OwnerName;
 #[cfg(unix)]
-pub(crate) use relations::Relations;
+pub(crate) use relations::{Relations, dependency_order};
 #[cfg(unix)]
 pub(crate) use removal::Removal;
 pub use removal::{NamedThing, things_of};

@@ -119,3 +119,25 @@ impl Relations {
         }
     }
 }
+
+/// Lists `0..count`, and pulls in front of each index those that it `waits_for`. Tolerates cycles.
+///
+/// This is a depth-first search without recursion, because chains can be long.
+pub(crate) fn dependency_order<'w>(
+    count: usize,
+    waits_for: impl Fn(usize) -> &'w [usize],
+) -> Vec<usize> {
+    let mut is_reached = vec![false; count];
+    let mut order = Vec::with_capacity(count);
+    // Each index comes twice: to queue what it waits for, and to take its place.
+    let mut pending: Vec<_> = (0..count).rev().map(|at| (at, false)).collect();
+    while let Some((at, is_ready)) = pending.pop() {
+        if is_ready {
+            order.push(at);
+        } else if !std::mem::replace(&mut is_reached[at], true) {
+            pending.push((at, true));
+            pending.extend(waits_for(at).iter().rev().map(|other| (*other, false)));
+        }
+    }
+    order
+}

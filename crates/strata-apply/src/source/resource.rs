@@ -113,11 +113,7 @@ impl<'a> Resource<'a> {
         let things = NamedThing::all_of(id, &p);
         let (secrets, span) = (std::mem::take(&mut p.secrets), p.span);
         let properties = p.map.clone();
-        let mut errors = Diagnostics::new();
-        errors.extend(p.finish().into_iter().map(|error| error.path(id)));
-        if !errors.is_empty() {
-            return Err(errors);
-        }
+        p.finish_resource(id)?;
         Ok(Self { span, health_checks, secrets, things, properties, ..Self::new(id, body) })
     }
 

@@ -10,14 +10,14 @@ use crate::change::{Change, Step};
 use crate::host::Host;
 use crate::original::Original;
 use crate::problem::{Problem, Result};
-use crate::schema::command::{Command, Exec};
+use crate::schema::command::Exec;
 
 impl Desired for Exec {
     fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change> {
         if refresh.is_none() && !self.is_due(host)? {
             return Ok(Change::none());
         }
-        let command = self.as_user(host, &self.command)?;
+        let command = host.command_as(self.user.as_deref(), self.command.clone())?;
         host.locate(&command)?;
         let line = self.command.written.as_ref().map_or_default(ToString::to_string);
         let more = if line.trim().contains('\n') { " …" } else { "" };
@@ -63,13 +63,6 @@ impl Desired for Exec {
 }
 
 impl Exec {
-    fn as_user(&self, host: &mut Host, command: &Command) -> Result<Command> {
-        match &self.user {
-            Some(user) => host.command_as(user, command.clone()),
-            None => Ok(command.clone()),
-        }
-    }
-
     fn is_due(&self, host: &mut Host) -> Result<bool> {
         if self.refresh_only {
             return Ok(false);
@@ -94,11 +87,8 @@ impl Exec {
             if host.pending.change.is_some() {
                 return Err(Problem::unknown(format!("`{name}` decides at its turn")));
             }
-            let guard = self.as_user(host, guard)?;
-            let output = host.run(&guard).map_err(|problem| Problem {
-                message: format!("`{name}` failed: {}", problem.message),
-                ..problem
-            })?;
+            let guard = host.command_as(self.user.as_deref(), guard.clone())?;
+            let output = host.run(&guard).map_err(|it| it.prefixed(&format!("`{name}` failed")))?;
             if (output.status == 0) != wanted {
                 return Ok(false);
             }

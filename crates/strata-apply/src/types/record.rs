@@ -1,13 +1,11 @@
 //! The JSON files in which resources remember their work, in the state directory.
 
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value as Json;
 
 use crate::host::Host;
-use crate::host::disk::Temporary;
-use crate::problem::{Context as _, Problem, Result};
+use crate::problem::{Problem, Result};
 
 /// Replaces a record atomically. `own_paths` are the other paths that the resource is changing.
 pub(super) fn write(host: &Host, path: &Path, record: &Json, own_paths: &[PathBuf]) -> Result<()> {
@@ -15,12 +13,7 @@ pub(super) fn write(host: &Host, path: &Path, record: &Json, own_paths: &[PathBu
     if let Some(lock) = &host.lock {
         lock.note_paths(&[own_paths, &[path.to_owned()]].concat());
     }
-    let written = Temporary::file(&host.files, path).and_then(|(new, mut file)| {
-        file.write_all(format!("{record:#}\n").as_bytes())?;
-        file.sync_all()?;
-        new.commit()
-    });
-    written.or_cannot("write", path)
+    host.files.write(path, format!("{record:#}\n").as_bytes())
 }
 
 pub(super) fn damaged(host: &Host, path: &Path, format: &str) -> Problem {

@@ -25,7 +25,7 @@ pub(crate) const NO_REMOVE: &str = "Strata never removes it";
 /// What `get` printed before Strata changed the thing.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct ScriptOriginal {
-    name: String,
+    pub(crate) name: String,
     old: String,
     /// The SHA-256 of the state that Strata has set.
     written: String,
@@ -90,9 +90,7 @@ impl Script {
             // It may need a service or a file that the plan has only assumed.
             (Err(_), Some(_)) => Err(Problem::unknown("`get` fails now, and decides at its turn")),
             (Err(problem), None) if problem.kind == ProblemKind::Unknown => Err(problem),
-            (Err(problem), None) => {
-                Err(Problem { message: format!("`get` failed: {}", problem.message), ..problem })
-            }
+            (Err(problem), None) => Err(problem.prefixed("`get` failed")),
         }
     }
 
@@ -149,10 +147,7 @@ impl Script {
             *is_environment_secret || self.is_secret(host) || self.is_private(host);
         command.directory.clone_from(&self.commands.directory);
         command.timeout = self.commands.timeout;
-        match user {
-            Some(user) => host.command_as(user, command),
-            None => Ok(command),
-        }
+        host.command_as(user.as_deref(), command)
     }
 }
 
@@ -175,10 +170,6 @@ impl Step for Write {
 }
 
 impl ScriptOriginal {
-    pub(crate) fn name(&self) -> &str {
-        &self.name
-    }
-
     pub(crate) fn follow(&mut self, later: &Self) -> bool {
         self.is_secret |= later.is_secret;
         if self.written != later.written {
@@ -190,11 +181,12 @@ impl ScriptOriginal {
 
     /// Whether no command can undo it, because the thing was absent.
     pub(crate) fn lacks_remove(&self, writing: &Writing) -> bool {
-        self.old.is_empty() && writing.script().is_some_and(|commands| commands.remove.is_none())
+        self.old.is_empty()
+            && writing.script.as_ref().is_some_and(|commands| commands.remove.is_none())
     }
 
     pub(crate) fn check(&self, host: &mut Host, writing: &Writing) -> Result<Change> {
-        let commands = writing.script().cloned().unwrap_or_default();
+        let commands = writing.script.as_deref().cloned().unwrap_or_default();
         if commands.set.is_empty() && !self.old.is_empty() {
             return Err(Problem::certain("it has no `set`"));
         }

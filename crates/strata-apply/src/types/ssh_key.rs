@@ -57,11 +57,8 @@ impl Desired for SshKeys {
             } else {
                 actions.push(format!("creates {}", path.display()));
                 options.directories = missing_directories(host, file.target.parent(), &user)?;
-                options.access = Access {
-                    owner: Some(user.id.to_string()),
-                    group: Some(user.primary_group.to_string()),
-                    mode: Some(0o600),
-                };
+                options.access =
+                    Access::of(Attributes { uid: user.id, gid: user.primary_group, mode: 0o600 });
             }
         }
         let change = file.save(host, options)?;

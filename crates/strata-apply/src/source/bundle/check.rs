@@ -91,13 +91,10 @@ fn has_unknown_claims(resource: &Resource) -> bool {
 /// The instances of a block tend to repeat its errors.
 fn once_per_block(all: impl Iterator<Item = Diagnostic>) -> Diagnostics {
     let mut seen = HashSet::new();
-    let mut kept = Diagnostics::new();
-    for found in all {
-        if seen.insert((found.primary.as_ref().map(|label| label.span), found.message.clone())) {
-            kept.push(found.hide_source());
-        }
-    }
-    kept
+    let is_new = |found: &Diagnostic| {
+        seen.insert((found.primary.as_ref().map(|label| label.span), found.message.clone()))
+    };
+    all.filter(is_new).map(Diagnostic::hide_source).collect()
 }
 
 fn is_known(resource: &Resource) -> bool {

@@ -11,7 +11,7 @@
 
 use std::ops::Range;
 
-use crate::source::relations::{Relations, Wait};
+use crate::source::relations::{Relations, Wait, dependency_order};
 use crate::source::resource::Resource;
 
 struct Graph<'l, 'a> {
@@ -40,7 +40,11 @@ pub(super) fn sort<'a>(
     for pieces in split {
         graph.wait_for_all(pieces);
     }
-    let order = graph.order();
+    for resource in &mut list {
+        resource.requires.sort_unstable();
+        resource.requires.dedup();
+    }
+    let order = dependency_order(list.len(), |at| &list[at].requires);
     rearranged(list, &order)
 }
 
@@ -80,28 +84,6 @@ impl Graph<'_, '_> {
 
     fn is_reached(&self, at: usize) -> bool {
         self.reached[at] == self.searches
-    }
-
-    /// A depth-first search without recursion, because chains can be long.
-    fn order(&mut self) -> Vec<usize> {
-        for resource in self.list.iter_mut() {
-            resource.requires.sort_unstable();
-            resource.requires.dedup();
-        }
-        self.searches += 1;
-        let mut order = Vec::with_capacity(self.list.len());
-        // Each resource comes twice: to queue what it waits for, and to take its place.
-        let mut pending: Vec<_> = (0..self.list.len()).rev().map(|at| (at, false)).collect();
-        while let Some((at, is_ready)) = pending.pop() {
-            if is_ready {
-                order.push(at);
-            } else if !self.is_reached(at) {
-                self.reached[at] = self.searches;
-                pending.push((at, true));
-                pending.extend(self.list[at].requires.iter().rev().map(|other| (*other, false)));
-            }
-        }
-        order
     }
 }
 

@@ -40,7 +40,7 @@ pub(super) fn read<'a>(item: &Rc<Item<'a>>) -> Result<Option<Vec<Gate<'a>>>, Dia
             Ok(holds == Some(wanted))
         }));
     }
-    item.finish(p)?;
+    p.finish_resource(&item.id)?;
     Ok(is_managed.then_some(gates))
 }
 

@@ -209,16 +209,10 @@ impl<'a> Item<'a> {
         p
     }
 
-    pub(super) fn finish(&self, p: Properties<'_>) -> Result<(), Diagnostics> {
-        let mut errors = Diagnostics::new();
-        errors.extend(p.finish().into_iter().map(|error| error.path(&self.id)));
-        if errors.is_empty() { Ok(()) } else { Err(errors) }
-    }
-
     /// Finishes reading a group. It has no members yet.
     pub(super) fn group(&self, mut p: Properties<'_>) -> Result<Resource<'a>, Diagnostics> {
         let (health_checks, secrets) = (HealthCheck::read_all(&mut p), p.secrets.clone());
-        self.finish(p)?;
+        p.finish_resource(&self.id)?;
         Ok(Resource { health_checks, secrets, ..Resource::new(&self.id, Body::Group(0..0)) })
     }
 

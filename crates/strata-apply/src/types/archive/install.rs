@@ -38,7 +38,7 @@ pub(super) struct Destination {
     creation: Vec<PathStep>,
     owner: Owner,
     /// The last extraction into this directory.
-    previous: Option<Record>,
+    pub(super) previous: Option<Record>,
 }
 
 /// The results of the work that needs only temporary names.
@@ -71,10 +71,6 @@ impl Destination {
         // The files in another directory are a release of their own, and stay.
         let previous = record.filter(|record| record.parent == path);
         Ok(Self { path, stage, creation: creation.collect(), owner, previous })
-    }
-
-    pub(super) const fn previous(&self) -> Option<&Record> {
-        self.previous.as_ref()
     }
 }
 
@@ -143,7 +139,7 @@ impl Install {
     /// Keeps the originals of the files that it overwrites in the directories of others.
     fn note_replaced_files(&self, host: &Host, merge: &Merge) -> Result<()> {
         let Some(journal) = &host.journal else { return Ok(()) };
-        let previous = self.destination.as_ref().and_then(Destination::previous);
+        let previous = self.destination.as_ref().and_then(|it| it.previous.as_ref());
         let was = |path: &Path, kind| {
             previous.is_some_and(|record| record.entries.contains(&(path.to_owned(), kind)))
         };

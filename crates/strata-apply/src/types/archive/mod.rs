@@ -72,8 +72,7 @@ impl Desired for Archive {
             let attributes = self.access.over(attributes, host)?;
             change = path::check_attributes(host, &entry, &old, attributes)?;
         }
-        let recorded = receipt.and_then(|receipt| receipt.version);
-        Ok(Receipt::adopt(change, self.evidence(), recorded.as_ref(), self.source.version()))
+        Ok(Receipt::adopt(change, self.evidence(), receipt, self.source.version()))
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
@@ -266,7 +265,7 @@ impl Archive {
                     change = change.action(format!("extracted files get {name} {account}"));
                 }
             }
-            if let Some(previous) = checked.previous()
+            if let Some(previous) = &checked.previous
                 && outdated == Some(Outdated::Version)
                 && host.is_plan()
             {

@@ -42,8 +42,7 @@ impl Desired for DownloadedFile {
             return self.file.download(host, &self.remote, entry, &old);
         }
         let change = self.file.check(host, None)?;
-        let recorded = receipt.and_then(|receipt| receipt.version);
-        Ok(Receipt::adopt(change, &self.file.path, recorded.as_ref(), self.remote.version()))
+        Ok(Receipt::adopt(change, &self.file.path, receipt, self.remote.version()))
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {

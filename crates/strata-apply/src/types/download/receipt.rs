@@ -61,14 +61,14 @@ impl Receipt {
         receipt.save(host, own_paths)
     }
 
-    /// Adds the step that adopts `declared`, unless the host has `recorded` that already.
+    /// Adds the step that adopts `declared`, unless the host's `receipt` has that already.
     pub(in crate::types) fn adopt(
         mut change: Change,
         subject: &Path,
-        recorded: Option<&Version>,
+        receipt: Option<Self>,
         declared: Version,
     ) -> Change {
-        if recorded.is_some_and(|recorded| recorded.covers(&declared)) {
+        if receipt.and_then(|it| it.version).is_some_and(|recorded| recorded.covers(&declared)) {
             return change;
         }
         change.is_upkeep = change.steps.is_empty();

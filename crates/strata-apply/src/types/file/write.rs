@@ -157,8 +157,8 @@ impl Write {
         for word in command.words.iter_mut().filter(|word| !has_word || *word == "%") {
             *word = word.replace('%', &new.to_string_lossy());
         }
-        let Err(mut problem) = host.run(&command)?.success() else { return Ok(()) };
-        problem.message = format!("`validate` rejected the new content: {}", problem.message);
+        let Err(problem) = host.run(&command)?.success() else { return Ok(()) };
+        let mut problem = problem.prefixed("`validate` rejected the new content");
         if command.hides_output && !command.is_secret() && !self.content.is_secret {
             problem =
                 problem.help("the file is not world-readable; `--show-diff all` shows the output");

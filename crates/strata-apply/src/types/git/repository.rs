@@ -64,9 +64,7 @@ impl Git {
                 .env("STRATA_GIT_USERNAME", username.reveal())
                 .env("STRATA_GIT_PASSWORD", password.reveal());
         }
-        if let Some(user) = &checkout.user {
-            command = host.command_as(user, command)?;
-        }
+        let command = host.command_as(checkout.user.as_deref(), command)?;
         host.locate(&command).map_err(|problem| problem.help("declare the package `git`"))?;
         Ok(Self { checkout: checkout.clone(), directory: checkout.path.clone(), command })
     }

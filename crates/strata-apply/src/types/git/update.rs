@@ -59,9 +59,7 @@ impl Update {
         git.fetch(host, &git.checkout.url, wanted, self.is_new)?;
         if !self.is_new {
             git.fetch_submodules(host, &wanted.commit)?;
-        }
-        // A new address comes only now. Otherwise the tags of the old one would pass for its own.
-        if !self.is_new {
+            // A new address comes only now. Otherwise the tags of the old one would pass for its own.
             self.set_remote(host)?;
         }
         git.run(host, &["update-ref", WANTED, &wanted.commit])

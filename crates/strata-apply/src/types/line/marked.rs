@@ -36,7 +36,7 @@ impl Block {
         }
         let end = inside.start + self.lines.len() + 1;
         if header_above(lines, ssh, end) != scope_after {
-            warn_of_moved_lines(lines, ssh, end, &mut remarks);
+            remarks.warn_of_moved_lines(lines, ssh, end);
         }
         if let Some(header) = self.enclosing_block(lines, ssh, range.start) {
             remarks.actions.push(format!("in {}", blocks::describe(lines, header)));
@@ -51,7 +51,7 @@ impl Block {
         remarks.count_removed(range.len());
         lines.remove(&range.clone().collect::<Vec<_>>());
         if header_above(lines, ssh, range.start) != scope_after {
-            warn_of_moved_lines(lines, ssh, range.start, &mut remarks);
+            remarks.warn_of_moved_lines(lines, ssh, range.start);
         }
         Ok(remarks)
     }
@@ -125,8 +125,4 @@ fn header_above(lines: &Lines, ssh: Option<Ssh>, at: usize) -> Option<Vec<u8>> {
         Scope::Block(header) => Some(lines.get(header).to_vec()),
         Scope::Global => None,
     }
-}
-
-fn warn_of_moved_lines(lines: &Lines, ssh: Option<Ssh>, start: usize, remarks: &mut Remarks) {
-    remarks.warnings.extend(ssh.and_then(|it| it.moved_lines(lines, start)));
 }

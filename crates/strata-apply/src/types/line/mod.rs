@@ -208,6 +208,11 @@ impl Remarks {
             self.actions.push(format!("removes {lines} lines"));
         }
     }
+
+    /// Warns if the SSH settings from the line `start` on end up in another block.
+    fn warn_of_moved_lines(&mut self, lines: &Lines, ssh: Option<blocks::Ssh>, start: usize) {
+        self.warnings.extend(ssh.and_then(|ssh| ssh.moved_lines(lines, start)));
+    }
 }
 
 /// Whether some editors give a file the same lines as they would give its `original`.
@@ -225,8 +230,7 @@ pub(super) fn have_same_result(
             editor.edit(host, &mut file)?;
         }
         // The order of added lines depends on when each was declared.
-        let mut lines: Vec<_> =
-            (0..file.lines.len()).map(|at| file.lines.get(at).to_vec()).collect();
+        let mut lines: Vec<_> = file.lines.texts().into_iter().map(<[u8]>::to_vec).collect();
         lines.sort_unstable();
         Ok(lines)
     };

@@ -84,7 +84,7 @@ impl<'e> LineEdit<'e> {
         self.announce(&found);
         for at in &found {
             if self.is_header(self.lines.get(*at)) {
-                self.warn_of_moved_lines(at + 1);
+                self.remarks.warn_of_moved_lines(self.lines, self.ssh, at + 1);
             }
         }
         self.remarks.count_removed(found.len());
@@ -106,7 +106,7 @@ impl<'e> LineEdit<'e> {
         }
         let at = position.unwrap_or(self.lines.len());
         if self.is_header(text) {
-            self.warn_of_moved_lines(at);
+            self.remarks.warn_of_moved_lines(self.lines, self.ssh, at);
         } else if at > 0 {
             self.announce(&[at - 1]);
         }
@@ -218,10 +218,6 @@ impl<'e> LineEdit<'e> {
                 "line {number} gives this setting another value first; replace it with `match`"
             ));
         }
-    }
-
-    fn warn_of_moved_lines(&mut self, start: usize) {
-        self.remarks.warnings.extend(self.ssh.and_then(|it| it.moved_lines(self.lines, start)));
     }
 
     /// Whether the line is written as a global setting is.

@@ -125,7 +125,7 @@ impl MountJob {
 
     fn new(host: &Host, command: Command, path: &Path, verb: Verb) -> Result<Self> {
         if !rustix::process::geteuid().is_root() {
-            return Err(Problem::certain("only root can change mounts").help("run Strata as root"));
+            return Err(Problem::needs_root("change mounts"));
         }
         host.locate(&command)?;
         Ok(Self { command, path: path.to_owned(), verb })

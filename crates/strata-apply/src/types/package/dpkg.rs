@@ -112,11 +112,7 @@ fn is_locked(host: &Host, lock: &str) -> bool {
 
 /// Whether the journal has entries, whose names are numbers. apt then refuses to work.
 fn has_journal(host: &Host) -> Result<bool> {
-    let directory = host.files.target(Path::new(JOURNAL))?;
-    if !directory.is_directory() {
-        return Ok(false);
-    }
-    let entries = host.files.list(&directory.path)?;
+    let entries = host.files.list_or_empty(Path::new(JOURNAL))?;
     let mut names = entries.iter().filter_map(|entry| entry.path.file_name()?.to_str());
     Ok(names.any(|name| name.bytes().all(|byte| byte.is_ascii_digit())))
 }

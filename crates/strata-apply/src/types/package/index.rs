@@ -69,7 +69,7 @@ impl Step for Update {
                 if manager.has_index(host) {
                     touch(host, &seen)?;
                 } else {
-                    remove(host, &seen)?;
+                    host.files.remove_if_present(&seen)?;
                 }
                 touch(host, &record(host, manager, "updated"))?;
                 host.caches.get::<Packages>().of(manager).is_updated = true;
@@ -82,7 +82,7 @@ impl Step for Update {
                 host.note_output(problem.output);
             }
         }
-        remove(host, &debt(host, &self.repository))
+        host.files.remove_if_present(&debt(host, &self.repository)).map(drop)
     }
 
     fn assume(&self, host: &mut Host) {
@@ -108,11 +108,4 @@ fn touch(host: &Host, path: &Path) -> Result<()> {
         disk::open_parent(&host.files, path)?.sync_all()
     };
     write().or_cannot("write", path)
-}
-
-fn remove(host: &Host, path: &Path) -> Result<()> {
-    if !host.files.entry(path)?.exists() {
-        return Ok(());
-    }
-    disk::remove(&host.files, path, false).or_cannot("remove", path)
 }

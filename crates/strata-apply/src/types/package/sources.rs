@@ -115,8 +115,8 @@ impl Step for Trial {
     fn perform(&self, host: &mut Host) -> Result<()> {
         self.run(host).map_err(|problem| {
             let list = self.format.list(&self.name);
-            let message = format!("`{}` was not written: {}", list.display(), problem.message);
-            hide_credentials(Problem { message, ..problem }).harmless()
+            let context = format!("`{}` was not written", list.display());
+            hide_credentials(problem.prefixed(&context)).harmless()
         })
     }
 

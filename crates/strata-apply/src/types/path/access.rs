@@ -69,8 +69,7 @@ pub(crate) fn require_allowed(base: Attributes, new: Attributes) -> Result<()> {
             && ([own.gid, base.gid].contains(&new.gid) || is_member())
     };
     if own.uid != 0 && base != new && !is_allowed() {
-        let message = "only root can set the attributes of another user's or group's file";
-        return Err(Problem::certain(message).help("run Strata as root"));
+        return Err(Problem::needs_root("set the attributes of another user's or group's file"));
     }
     Ok(())
 }

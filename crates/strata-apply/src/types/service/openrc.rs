@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use super::unit_files::{entries, file_name};
+use super::unit_files::file_name;
 use super::units::{PATIENCE, Units, wait_while};
 use super::{Activity, Install, Name, Unit, Verb};
 use crate::host::Host;
@@ -94,14 +94,8 @@ fn state(host: &Host, name: &Name) -> Result<Activity> {
 }
 
 fn has_crashed(host: &mut Host, name: &Name) -> Result<bool> {
-    if host
-        .caches
-        .get::<Units>()
-        .openrc
-        .crashed
-        .as_ref()
-        .is_none_or(|(at, _)| *at != host.generation)
-    {
+    let crashed = &host.caches.get::<Units>().openrc.crashed;
+    if crashed.as_ref().is_none_or(|(at, _)| *at != host.generation) {
         let output = host.query(&Command::system("rc-status").args(["--crashed"]))?;
         // 1 means that there are none (`rc-status(8)`, "Exit Status").
         if output.status > 1 {
@@ -126,7 +120,7 @@ fn wait(host: &Host, name: &Name) -> Result<()> {
 
 fn runlevels(host: &Host, name: &Name) -> Result<Vec<String>> {
     let mut levels = Vec::new();
-    for level in entries(&host.files, Path::new("/etc/runlevels"))? {
+    for level in host.files.list_or_empty(Path::new("/etc/runlevels"))? {
         if host.files.entry(&level.path.join(name.to_string()))?.exists() {
             levels.push(file_name(&level.path));
         }

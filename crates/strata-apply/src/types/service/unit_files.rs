@@ -40,7 +40,7 @@ impl UnitFiles {
     pub(super) fn list(files: &Files) -> Result<Self> {
         let mut index: HashMap<_, Vec<_>> = HashMap::new();
         for directory in LOAD_PATH {
-            for entry in entries(files, Path::new(directory))? {
+            for entry in files.list_or_empty(Path::new(directory))? {
                 index.entry(file_name(&entry.path)).or_default().push(entry.path);
             }
         }
@@ -60,7 +60,7 @@ impl UnitFiles {
         let mut drop_ins = BTreeMap::new();
         if file.as_ref().is_some_and(|file| file != Path::new(MASK)) {
             for directory in name.drop_in_directories().iter().flat_map(|name| self.named(name)) {
-                for Entry { path, .. } in entries(files, directory)? {
+                for Entry { path, .. } in files.list_or_empty(directory)? {
                     let name = file_name(&path);
                     if path.extension() == Some("conf".as_ref()) && !name.starts_with('.') {
                         drop_ins.entry(name).or_insert(files.target(&path)?.path);
@@ -162,19 +162,13 @@ impl Settings {
     }
 }
 
-/// Lists a directory that may be missing.
-pub(super) fn entries(files: &Files, directory: &Path) -> Result<Vec<Entry>> {
-    let directory = files.target(directory)?;
-    if directory.is_directory() { files.list(&directory.path) } else { Ok(Vec::new()) }
-}
-
 pub(super) fn file_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
 /// Whether a link such as `multi-user.target.wants/web.service` enables the unit.
 fn is_wanted(files: &Files, name: &Name) -> Result<bool> {
-    for directory in entries(files, Path::new(LOCAL))?.iter().filter(|e| e.is_directory()) {
+    for directory in files.list_or_empty(Path::new(LOCAL))?.iter().filter(|e| e.is_directory()) {
         if files.entry(&directory.path.join(name.full()))?.is_link() {
             return Ok(true);
         }

@@ -22,8 +22,7 @@ impl Edit {
     /// Fails if the program cannot do its work.
     pub(crate) fn new(host: &Host, program: &str) -> Result<Self> {
         if !rustix::process::geteuid().is_root() {
-            let problem = Problem::certain("only root can change users and groups");
-            return Err(problem.help("run Strata as root"));
+            return Err(Problem::needs_root("change users and groups"));
         }
         // Cron leaves `sbin` out of `PATH`.
         let names = [program.to_owned(), format!("/usr/sbin/{program}")];

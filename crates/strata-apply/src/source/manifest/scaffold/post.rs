@@ -17,7 +17,7 @@ use crate::Diffs;
 use crate::change::{Change, Step};
 use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, Entry, FileKind, Host};
-use crate::problem::{Context as _, Problem, Result};
+use crate::problem::{Context as _, Result};
 use crate::properties::Properties;
 use crate::schema::claims::{Claims, Declared};
 use crate::schema::command::Command;
@@ -169,8 +169,7 @@ impl Step for Process {
     fn perform(&self, host: &mut Host) -> Result<()> {
         let path = &self.entry.path;
         let (output, Attributes { uid, gid, mode }) = self.stage(host).map_err(|problem| {
-            let message = format!("`post` failed for `{}`: {}", path.display(), problem.message);
-            Problem { message, ..problem.harmless() }
+            problem.prefixed(&format!("`post` failed for `{}`", path.display())).harmless()
         })?;
         let digest = (output != self.file.input()).then(|| self.file.digest(&output));
         let properties = [
