@@ -25,9 +25,9 @@ pub fn serve(
     mut output: impl Write + Send + 'static,
     options: Options,
 ) -> io::Result<()> {
-    let state =
-        HostState::new(options.root.as_deref()).map_err(|it| io::Error::other(summary(&it)))?;
-    let paused = state.pause().map_err(|it| io::Error::other(summary(&it)))?;
+    let failed = |errors| io::Error::other(summary(&errors));
+    let state = HostState::new(options.root.as_deref()).map_err(failed)?;
+    let paused = state.pause().map_err(failed)?;
     let key = ConnectionKey::new();
     let hello = Hello {
         host: options.host_name(),
@@ -37,7 +37,7 @@ pub fn serve(
         machine: facts::identity(&options),
         boot: fs::read_to_string("/proc/sys/kernel/random/boot_id").ok(),
         trouble: host_run::trouble(&state),
-        is_drained: state.is_drained().map_err(|it| io::Error::other(summary(&it)))?,
+        is_drained: state.is_drained().map_err(failed)?,
         knows_projects: true,
     };
     protocol::write(&mut output, &hello)?;

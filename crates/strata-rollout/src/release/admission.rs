@@ -18,12 +18,11 @@ pub fn check_host(name: &str, facts: &Map, catalog: &Catalog) -> Result<Diagnost
     if HostKey::of(facts)?.is_none() {
         refusals.extend(require_no_secrets(catalog).err().unwrap_or_default());
     }
-    let mut notes = Diagnostics::new();
-    for refusal in refusals {
+    let as_note = |refusal: Diagnostic| {
         let message = format!("`strata publish` needs an option: {}", refusal.message);
-        notes.push(Diagnostic { severity: Severity::Note, message, ..refusal });
-    }
-    Ok(notes)
+        Diagnostic { severity: Severity::Note, message, ..refusal }
+    };
+    Ok(refusals.into_iter().map(as_note).collect())
 }
 
 /// Fails if a catalog gives its host a file of signers that no agent can read.

@@ -33,8 +33,7 @@ pub(super) fn signers_in(catalog: &Catalog) -> Result<Option<Vec<String>>> {
         }
         let content = attribute("content");
         let source = attribute("source");
-        let asset =
-            source.as_map().and_then(|it| catalog.asset(it.get(Key::new("sha256"))?.as_str()?));
+        let asset = source.member("sha256").and_then(|it| catalog.asset(it.as_str()?));
         let text = match (content.as_str(), asset) {
             (Some(text), _) => text.into(),
             (None, Some(asset)) => String::from_utf8_lossy(&asset.content),

@@ -18,14 +18,10 @@ use super::{
 const LOCK: &str = ".lock";
 
 pub(super) struct Directory {
-    path: PathBuf,
+    pub path: PathBuf,
 }
 
 impl Directory {
-    pub(super) fn new(path: &str) -> Self {
-        Self { path: path.into() }
-    }
-
     /// Writes a file under another name, and then renames it. The umask decides who may read it.
     ///
     /// An agent runs as root, so it follows no link that another writer has put in the store.

@@ -105,10 +105,6 @@ trait Backend: Send + Sync {
         Ok(u64::MAX)
     }
 
-    fn is_writable(&self) -> bool {
-        true
-    }
-
     /// Calls `wake` when there may be a new release, if the store can tell.
     fn listen(&self, _wake: &Wake) -> Attempt<()> {
         Ok(())
@@ -133,10 +129,10 @@ impl ReleaseStore {
             None if address.split('/').next().is_some_and(|it| !it.contains(':'))
                 && !address.is_empty() =>
             {
-                Ok(Box::new(directory::Directory::new(address)))
+                Ok(Box::new(directory::Directory { path: address.into() }))
             }
             Some(("file", path)) if path.starts_with('/') => {
-                Ok(Box::new(directory::Directory::new(path)))
+                Ok(Box::new(directory::Directory { path: path.into() }))
             }
             #[cfg(feature = "http")]
             Some(("http" | "https", _)) => web::open(address, options),
@@ -224,9 +220,6 @@ impl ReleaseStore {
 
     /// Does nothing for a web server.
     pub(crate) fn put_report(&self, host: &str, bytes: &[u8]) -> Result<()> {
-        if !self.backend.is_writable() {
-            return Ok(());
-        }
         self.backend.put_report(&escaped(host), bytes).map_err(|it| self.cannot("report to", it))
     }
 

@@ -69,8 +69,9 @@ impl Backend for Web {
         Err(StoreFailure::read_only())
     }
 
-    fn is_writable(&self) -> bool {
-        false
+    /// Drops the report, so that an agent can follow a web server without errors.
+    fn put_report(&self, _: &str, _: &[u8]) -> Attempt<()> {
+        Ok(())
     }
 }
 
