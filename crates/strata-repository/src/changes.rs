@@ -13,9 +13,9 @@ use strata_files::Files;
 use crate::hosts::{FactsFiles, is_stream};
 use crate::{OpenSite, Options, Settings, SiteKind, real};
 
-/// Old versions of files may take this much besides half the size of the current ones, in bytes.
+/// The sources may grow by half of their first size plus this many bytes. Beyond that, all files are read again.
 const SPARE_BYTES: usize = 4 << 20;
-/// Half of all addresses.
+/// Half of the 32-bit addresses. A dropped text keeps its addresses, so beyond this the site starts with new sources.
 const MAX_DROPPED_BYTES: usize = 1 << 31;
 
 /// Something that has happened to a site.
@@ -25,7 +25,7 @@ pub enum Change {
     Text(PathBuf, String),
     /// Such a file is gone, whatever the disk says.
     Removed(PathBuf),
-    /// A path has changed on the disk, which counts again.
+    /// A path has changed on the disk. The disk's content replaces any unsaved text for it.
     Saved(PathBuf),
     /// The facts of any host may have changed.
     Hosts,
@@ -73,12 +73,12 @@ pub struct ChangeReach {
     pub all_facts: bool,
 }
 
-/// The earlier versions of files in the sources. No address is used twice, so that an origin can stay four bytes.
+/// Measures the old versions of files in the sources. They pile up, because a four-byte origin never reuses an address.
 #[derive(Default)]
 pub(crate) struct OldTexts {
-    /// The size of the sources at the first change since they were new.
+    /// The size of the sources at the first change after they were created, which is the baseline for their growth.
     first_size: Option<usize>,
-    /// The length of the texts that they have dropped since they were new.
+    /// The total length of the texts that were dropped from these sources.
     dropped_bytes: usize,
 }
 
@@ -141,7 +141,7 @@ impl OpenSite {
         paths
     }
 
-    /// Returns the paths that have changed.
+    /// Applies the changes to the unsaved texts, and returns the paths that have changed.
     fn change_overlay(
         &mut self,
         changes: impl IntoIterator<Item = Change>,
@@ -165,6 +165,7 @@ impl OpenSite {
         paths
     }
 
+    /// Adds to `reach` what a change of one path may affect. A link or a directory may stand for any number of files.
     fn classify(&mut self, given: &Path, reach: &mut ChangeReach) {
         let path = real(given);
         let is_related =
@@ -217,12 +218,12 @@ fn drop_old_texts(sources: &SourceMap, changed: &BTreeSet<PathBuf>) -> usize {
 }
 
 impl OldTexts {
-    /// `bytes` is the size of the sources.
+    /// Whether the sources, which now have `bytes`, have grown so much that the site should start with new ones.
     fn are_too_many(&mut self, bytes: usize) -> bool {
         if self.dropped_bytes > MAX_DROPPED_BYTES {
             return true;
         }
-        // The first change may come before the site has been read.
+        // The first change may come before the site has been read. So small a size must not become the baseline.
         if bytes < SPARE_BYTES / 4 {
             return false;
         }

@@ -146,6 +146,7 @@ impl OpenSite {
         findings
     }
 
+    /// Whether a finding is in the file with this `Files::identity`.
     pub fn is_in(&self, finding: &Diagnostic, identity: &str) -> bool {
         let file =
             finding.primary.as_ref().and_then(|label| self.sources().file_at(label.span.start));

@@ -10,7 +10,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_
 use strata_files::Files;
 use strata_files::path::PathExt as _;
 
-/// The size of an input file, such as HCL or a bundle. A larger one is an error.
+/// The size limit of an input file, such as HCL or a bundle. A larger one is an error.
 ///
 /// Real inputs are kilobytes. The limit keeps a wrong path from exhausting memory.
 pub const MAX_BYTES: u64 = 256 << 20;

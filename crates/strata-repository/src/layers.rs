@@ -9,7 +9,7 @@ use strata_files::{DecryptSops, Files};
 use strata_lookup::Facts;
 use strata_site::layers::{LayeredFleet, Reading};
 
-/// Both sides of a diff must have the same time.
+/// The time of the first use, in nanoseconds. It is fixed, because `now()` must be the same on both sides of a diff.
 static START: LazyLock<Option<i128>> = LazyLock::new(|| {
     i128::try_from(SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_nanos()).ok()
 });
@@ -27,7 +27,7 @@ impl OpenSite {
         self.checked_layers(&reading, &[host].into())
     }
 
-    /// Returns the selected hosts. Without any it fails.
+    /// Returns the selected hosts. It fails if the site has no hosts, instead of falling back to samples.
     pub fn real_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
         let site = self.hosts()?;
         if site.all.is_empty() && site.new.is_none() {
@@ -36,7 +36,7 @@ impl OpenSite {
         self.selected_hosts()
     }
 
-    /// Fails if the site cannot be read at all.
+    /// Reads the layers of some hosts, and keeps their warnings. Fails if the site cannot be read at all.
     pub(crate) fn checked_layers(
         &self,
         reading: &Reading,
@@ -52,7 +52,7 @@ impl OpenSite {
         }
     }
 
-    /// Reads the working tree into [`Self::sources`].
+    /// Returns the settings for reading the working tree into [`Self::sources`].
     pub fn reading(&self) -> Reading {
         let mut reading = reading(&self.working_tree(), self.sources());
         reading.secrets = Some(self.settings.secrets().clone());

@@ -23,7 +23,7 @@ pub struct Listing {
     is_cut: AtomicBool,
 }
 
-/// The names in one directory, sorted. A link is among the files.
+/// The names in one directory, sorted. `children` are the subdirectories, and any link is among the `files`.
 #[derive(Default)]
 pub struct Directory {
     pub files: Vec<String>,

@@ -33,7 +33,7 @@ pub struct LookupRequest {
     pub wants_options: bool,
     /// Whether the values will be shown with their locations, which hides all secrets too.
     pub is_blamed: bool,
-    /// Whether a script reads the values of all keys, so that it must get no stand-in for an unknown one.
+    /// Whether a script reads the values of all keys. It must then get no stand-in for an unknown value.
     pub is_for_script: bool,
     /// Whether to leave eyaml encrypted.
     pub keeps_ciphertext: bool,
@@ -58,11 +58,11 @@ pub struct HostAnswers {
     pub keys: Vec<KeyAnswer>,
     /// Why no key could be asked.
     pub errors: Diagnostics,
-    /// If no key has a value, the root keys that the first one may be meant as.
+    /// If no key has a value, the root keys from which to suggest another spelling of the first one.
     pub siblings: Vec<LookupKey>,
-    /// With `--all`, the levels that may have more.
+    /// With `--all`, the levels that Strata cannot read, which may have more keys.
     pub unknown_levels: Vec<UnknownLevel>,
-    /// With `--all`, an error about an encrypted file that may have more.
+    /// With `--all`, an error about an encrypted file that may have more keys.
     pub unlisted_keys: Option<Diagnostic>,
     /// An error for the data that the lookups had to go past, such as an absent `datadir`.
     pub unread_levels: Diagnostics,
@@ -201,7 +201,7 @@ fn ask_layers(
     if !request.wants_all {
         return request.ask_in_turn(query, parse, ask);
     }
-    // A host that fails may seem to have no keys.
+    // A host that fails may seem to have no keys, so report its failure instead of an empty list.
     fleet.result(HOST).as_ref().map_err(Clone::clone)?;
     Ok(fleet.keys_to_print(HOST).into_iter().map(|key| ask(key.clone(), query)).collect())
 }

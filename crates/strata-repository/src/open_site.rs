@@ -26,9 +26,9 @@ use crate::{
 /// It reads each part on first use, and keeps it until a [change](Self::follow). The locations of its
 /// errors refer to [`Self::sources`]. Warnings wait in [`Self::take_warnings`].
 pub struct OpenSite {
-    /// The options as on the command line, because the site file may change.
+    /// The options as on the command line. They are kept to find the site again after its site file changes.
     pub given: Options,
-    /// With all that the site file and the search add.
+    /// The `given` options, with all that the site file and the search add.
     pub options: Options,
     pub settings: Settings,
     /// The directory of its site file, if a search from further up has found that.
@@ -44,13 +44,13 @@ pub struct OpenSite {
     pub(crate) overlay: Arc<Overlay>,
     pub(crate) sources: Arc<SourceMap>,
     pub(crate) old_texts: OldTexts,
-    /// Whether the last attempt to read the site file again has failed.
+    /// Whether the site file has changed and must be read again. It stays set if that fails.
     pub(crate) has_old_settings: bool,
     pub(crate) facts_files: FactsFiles,
     pub(crate) hosts: OnceLock<SiteHosts>,
     /// The fleet of all hosts, for an editor.
     pub(crate) layered: OnceLock<Arc<LayeredFleet>>,
-    /// Whether one note has said what was guessed for all sites.
+    /// Whether a shared note has described the guesses of all sites, so that this site drops its own note.
     is_guess_told: bool,
     warnings: Mutex<Vec<Report>>,
 }
@@ -105,7 +105,7 @@ impl OpenSite {
     #[must_use]
     pub fn apart(&self) -> Self {
         let mut copy = self.snapshot();
-        // The store of a kind has each text only once.
+        // A kind with its own store keeps each text only once, so nothing piles up there, and the copy can share it.
         if self.kind.store().is_none() {
             copy.sources = Arc::default();
             copy.renew_kind(&mut ChangeReach { all_files: true, ..ChangeReach::default() });
@@ -171,7 +171,7 @@ impl OpenSite {
         if self.about().has_facts { None } else { Some(self.kind_name()) }
     }
 
-    /// Tells it from the other sites of the repository, by its label or else by its kind.
+    /// Returns a name that is unique among the sites of the repository: its label, or else its kind.
     pub fn name(&self) -> String {
         let kind = self.kind_name();
         match &self.label {
@@ -181,7 +181,7 @@ impl OpenSite {
         }
     }
 
-    /// Tells it from the other sites in a message.
+    /// Describes the site for a message, with its directory if it has a label.
     pub fn title(&self) -> String {
         match self.label.as_deref() {
             Some(label) => format!("{} in `{}`", self.about().title, one_line(label)),
@@ -270,7 +270,7 @@ impl OpenSite {
         std::mem::take(&mut self.warnings.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Drops the notes about what was guessed, now and later.
+    /// Drops the site's notes about what was guessed, now and later, because the caller prints one note for all sites.
     pub fn leave_guess_to_others(&mut self) {
         self.is_guess_told = true;
         for report in self.take_warnings() {

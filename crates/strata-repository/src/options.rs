@@ -155,6 +155,7 @@ impl Options {
 }
 
 impl TreeOptions {
+    /// Whether an option says where a Hiera tree is.
     pub fn names_tree(&self) -> bool {
         let given = [
             &self.config,

@@ -39,7 +39,7 @@ impl OpenSite {
         self.pair(names, &hosts, site.new.is_some())
     }
 
-    /// Picks the two hosts that the user has named.
+    /// Picks the two hosts that the user has named. A selection is an error, unless it names a new host (`has_new_host`).
     pub fn pair(
         &self,
         names: OldAndNew<&str>,
@@ -58,7 +58,7 @@ impl OpenSite {
     }
 
     fn host_named(&self, name: &str, hosts: &[Facts]) -> Result<Facts, Diagnostics> {
-        // A host may have facts in several environments.
+        // A host may have facts in several environments. Take those of `--environment`, or else of the default one.
         let preferred = self.environment().unwrap_or(DEFAULT_ENVIRONMENT);
         let label = label_among(hosts, name);
         let found = hosts.iter().filter(|host| Some(host_label(host_name(host))) == label);

@@ -77,7 +77,7 @@ impl Sides {
 
     fn account_for_site_file(&self, path: &str, ledger: &mut Ledger<'_>) {
         let OldAndNew { old: Some(old), new: Some(new) } = &self.settings else {
-            // A new site file only describes the site that was there.
+            // A new site file only describes the site that was there. One that is removed or invalid has no settings to compare.
             return ledger.close_harmless(path);
         };
         match old.change_to(new) {

@@ -144,7 +144,7 @@ impl SiteDiff {
         }
     }
 
-    /// Returns the settings for its layout. `is_between` says that it compares two hosts.
+    /// Returns the settings for its layout. `is_between` says that the diff is for `--between`.
     pub fn layout_options(&self, site: &OpenSite, is_between: bool) -> LayoutOptions<'_> {
         let mut options = LayoutOptions::of_kind(site.about());
         options.pair = self.pair.as_ref().map(|pair| pair.as_ref().map(String::as_str));

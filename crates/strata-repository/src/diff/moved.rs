@@ -12,9 +12,9 @@ use crate::{OpenSite, real};
 impl Sides {
     /// Returns the old and the new directory of a site, if they differ.
     ///
-    /// A site has moved if its main file has left a directory from which git sees other files come too.
+    /// A site has moved if its main file has left a directory, and git sees some file renamed from there to the site's directory.
     pub(super) fn move_of(&self, site: &OpenSite) -> Option<OldAndNew<PathBuf>> {
-        // A stack follows its own move, which may give it another state.
+        // Only stacks have plans. Their diff follows each move itself, because a move may give a stack another state.
         if site.about().has_plans {
             return None;
         }

@@ -12,7 +12,7 @@ use crate::{DiffRequest, revision_error};
 
 pub(super) const HEAD: &str = "HEAD";
 
-/// The revisions of one request, by the top of their repository. A submodule may have sites too.
+/// The revisions of one request, by the top of their repository. There can be several, as a submodule may have sites too.
 #[derive(Default)]
 pub struct OpenedRevisions(Mutex<Vec<(PathBuf, RevisionPair)>>);
 
@@ -47,7 +47,7 @@ impl SharedBySites {
 }
 
 impl OpenedRevisions {
-    /// Untracked entries of the directories in `installed` are the same in both revisions.
+    /// Returns the revisions of the repository at `root`. Untracked entries of the `installed` directories are the same in both.
     pub(super) fn of(
         &self,
         root: &Path,
@@ -61,6 +61,7 @@ impl OpenedRevisions {
             let versions = versions(request.revisions, request.is_staged, root)?;
             all.push_mut((root.to_owned(), RevisionPair::open(root, versions, &[])?)).1.clone()
         };
+        // The shared pair takes no file as installed, so a site that has such files needs a pair of its own.
         if shared.revisions.new.has_new_files_in(installed) {
             return RevisionPair::open(root, shared.versions, installed);
         }
@@ -123,7 +124,7 @@ fn versions(
 fn revision_names(arguments: &[String], root: &Path) -> Result<Vec<String>, Diagnostics> {
     let or_head = |name: &str| if name.is_empty() { HEAD } else { name }.to_owned();
     let [range] = arguments else { return Ok(arguments.to_vec()) };
-    // This searches the messages of commits, which may have dots.
+    // `:/text` names a commit by its message. Any dots in it are part of the text, and not a range.
     if range.starts_with(":/") {
         return Ok(vec![range.clone()]);
     }

@@ -81,7 +81,7 @@ pub(super) fn classify(
     let by_name: HashMap<_, _> = files.iter().map(|file| (file.name.as_str(), file)).collect();
     let results = parallel::map(&hosts, |host| {
         let file = by_name.get(host_label(host_name(host)))?;
-        // Only an error needs locations, so a broken file is read twice.
+        // Only an error needs locations, so read without them first, and read a broken file again with them.
         Some(read(reader.without_locations(), file).or_else(|_| read(reader, file)))
     });
     let mut classified = Vec::with_capacity(hosts.len());

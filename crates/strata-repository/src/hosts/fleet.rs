@@ -76,7 +76,7 @@ impl FactsFiles {
     pub(crate) fn forget(&self, changed: &BTreeSet<PathBuf>) {
         let names: BTreeSet<_> = changed.iter().map(|path| path.file_name()).collect();
         self.known().retain(|path, file| {
-            // Resolving a path is slow, and only a link can have another name than its file.
+            // Resolving a path is slow, so other files are matched by name. Only a link can have another name than its file.
             let is_stale_link = file.is_link && (!path.exists() || changed.contains(&real(path)));
             !is_stale_link && !names.contains(&path.file_name())
         });
@@ -227,7 +227,7 @@ fn read_whole(
     let read_located =
         || Hosts::read(&reader.source_file(file.name(), Arc::clone(file.text())), reader.flavor);
     let hosts = Hosts::read(&file, reader.flavor).or_else(|_| read_located())?;
-    // A host without its facts would make the data that it needs look dead.
+    // A host without its facts would make the data that it needs look dead, so this warning becomes an error.
     if let Some(empty) = hosts.warnings().iter().find(|warning| warning.code == Hosts::EMPTY) {
         return Err(Diagnostic { severity: Severity::Error, ..empty.clone() }.into());
     }

@@ -246,7 +246,7 @@ impl<'s> Reader<'s> {
 
     fn source_file(self, name: &str, text: Arc<str>) -> Arc<SourceFile> {
         match self.sources {
-            // Facts can be private.
+            // Facts can be private, so messages must not quote the file.
             Some(sources) => sources.add_private(name, text),
             None => SourceFile::without_place(name, text).into(),
         }

@@ -57,7 +57,6 @@ enum JsonLocation {
     Memory(Box<str>),
 }
 
-/// The facts of one host.
 struct DeferredFacts {
     summary: Summary,
     location: JsonLocation,

@@ -12,7 +12,7 @@ use crate::{OpenSite, Select};
 pub type OneHost = (Facts, Diagnostics);
 
 impl OpenSite {
-    /// Reads the options as those of a question about one host, as far as they allow that.
+    /// Adjusts the options for a command that answers for one host. If they select several hosts, they still do.
     pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
         if !self.about().has_facts {
             if !self.options.select.is_given() && self.hosts()?.all.len() > 1 {
@@ -24,7 +24,7 @@ impl OpenSite {
             return Ok(());
         }
         if self.options.select.is_broad() {
-            // With no hosts to select from, `--node` names the only one.
+            // If there is only one host or none to select from, `--node` is a name, even if it looks like a glob.
             self.options.select.is_literal = match &self.options.facts {
                 Some(facts) => is_one_host(facts),
                 None if self.facts_path()?.is_dir()
@@ -40,7 +40,7 @@ impl OpenSite {
             self.options.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
             self.options.select.names.extend(self.options.facts.as_deref().and_then(only_host));
         } else if let (None, Some(name)) = (&self.options.facts, self.options.select.name()) {
-            // A host of the default directory gets by its name what it gets by a glob.
+            // If the default directory has the named host, read its facts from there, as a glob for that host would.
             self.options.facts = self.facts_path().ok().filter(|path| has_host(path, name));
         }
         Ok(())
@@ -66,13 +66,13 @@ impl OpenSite {
         self.kind.one_host(self, option)
     }
 
-    /// Returns the one host of a selection or of `--facts`, or `None` if the options give at most a name.
+    /// Returns the one host of a selection or of `--facts`, or `None` if the options give at most a name. `option` is for the error.
     pub fn host_with_facts(&self, option: &str) -> Result<Option<OneHost>, Diagnostics> {
         let name = self.options.select.name();
         let mut warnings = Diagnostics::new();
         if self.options.select.is_broad() || self.needs_all_hosts() || !self.about().has_facts {
             let mut hosts = self.selected_hosts()?.to_vec();
-            // The name of a unit of Terragrunt also selects its variants.
+            // The name of a Terragrunt unit also selects its variants, so prefer the host with exactly that name.
             if hosts.iter().any(|host| Some(host_name(host)) == name) {
                 hosts.retain(|host| Some(host_name(host)) == name);
             }
@@ -93,16 +93,16 @@ impl OpenSite {
         Ok((host, warnings))
     }
 
-    /// Fails for a name without facts that is probably a slip. It would silently get the defaults.
+    /// Fails for a name without facts that is probably a typo. Such a host would silently get the defaults.
     ///
-    /// `is_host` gets the known names, and says whether this further name is a host all the same.
+    /// `is_host` gets the known names. It returns true to accept `name` anyway, for example because the data names that host.
     pub fn check_name(
         &self,
         name: &str,
         is_host: impl FnOnce(&[String]) -> bool,
     ) -> Result<(), Diagnostics> {
         if name.contains('=') {
-            // No host has such a name, so it is meant as a sample's.
+            // Only the names of samples have a `=`, so report it as a sample that does not exist.
             let names = self.host_names()?;
             let names: Vec<_> = names.iter().map(String::as_str).collect();
             return Err(self.selection()?.unmatched(name, &names).into());
@@ -113,7 +113,7 @@ impl OpenSite {
         }
     }
 
-    /// Whether the one host may be a new one, which only the others can tell.
+    /// Whether the options may describe a new host. Making one needs all hosts, for its model and for the types of its facts.
     fn needs_all_hosts(&self) -> bool {
         let (Some(name), Some(facts)) = (self.options.select.name(), &self.options.facts) else {
             return self.options.like.is_some();
@@ -192,7 +192,7 @@ pub fn nearest(name: &str, known: &[String]) -> String {
             did_you_mean(name, names().filter_map(|candidate| candidate.split('.').next()))?;
         names().find(|candidate| candidate.split('.').next() == Some(start))
     };
-    // The data may name a host by its `hostname`, which only its facts have.
+    // The data may name a host only by its `hostname`, so suggest `web1` for `web1.example.com`.
     let short = names().find(|candidate| name.split('.').next() == Some(candidate));
     let nearest = short
         .or_else(|| did_you_mean(name, names()))

@@ -27,7 +27,7 @@ pub struct RevisionHosts {
     pub hosts: OldAndNew<Arc<[Facts]>>,
     /// Where the facts of each side are.
     pub files: OldAndNew<Arc<dyn Files>>,
-    /// The hosts whose facts differ. A new or a retired host has the only side on which it exists.
+    /// The hosts whose facts differ. For a new or a retired host, the value is the only side that has it.
     differing: BTreeMap<HostId, Option<DiffSide>>,
     /// The changed files of facts.
     changed: Vec<String>,

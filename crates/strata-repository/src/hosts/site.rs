@@ -28,13 +28,13 @@ pub const SELECTION: Code = "site-selection";
 pub struct SiteHosts {
     /// Sorted by name. There are none if the site has no facts.
     pub all: Arc<[Facts]>,
-    /// Commands use them if there are no facts.
+    /// Made-up hosts, which commands use if there are no facts.
     pub samples: Arc<[Sample]>,
-    /// The host that the options add and select.
+    /// The new host that `--like` or `--fact` describes. It is then the only selected host.
     pub new: Option<Facts>,
-    /// The environments that only the other hosts have.
+    /// The environments that some hosts name, but that the site lacks.
     pub missing_environments: Vec<String>,
-    /// Those other hosts.
+    /// The hosts of those environments. They are not in `all`.
     pub left_out: Arc<[Facts]>,
 }
 
@@ -93,7 +93,7 @@ impl OpenSite {
 
     /// Lists all hosts whatever the options select, so that a key which `sops` encrypts for any of them is a secret.
     pub(crate) fn hosts_for_sops(&self) -> Result<Arc<[Facts]>, Diagnostics> {
-        // A site with facts has no such rule, and may need its layers to find its hosts.
+        // That rule is not for a site with facts. Such a site may also need its layers to find its hosts, and reading those calls this.
         if self.about().has_facts {
             return Ok(Arc::default());
         }
@@ -118,7 +118,7 @@ impl OpenSite {
         self.saved_hosts_in(&self.facts_files, Place::Disk, environment)
     }
 
-    /// `known` has the files that were read there before.
+    /// Reads the files of facts from the disk or from a revision. `known` caches the files that were read there before.
     pub(super) fn saved_hosts_in(
         &self,
         known: &FactsFiles,
@@ -130,7 +130,7 @@ impl OpenSite {
         if is_default && !place.is_directory(&path) {
             return Ok(Default::default());
         }
-        // A classifier can move a host to another environment than its facts name.
+        // A classifier can move a host to another environment than its facts name, so with one, read the hosts of all.
         let of_facts = environment.filter(|_| self.options.classified.is_none());
         let reader = Reader::new(self.flavor(), self.sources()).in_place(place);
         let (mut hosts, messages) = known.read(&path, of_facts, reader);
@@ -213,12 +213,12 @@ impl OpenSite {
         if self.options.overrides.is_empty() {
             return Map::default();
         }
-        // The host in question is not among them, so their errors do not matter.
+        // The saved hosts only supply the types here, so errors in their files do not matter.
         let (hosts, _) = self.saved_hosts(None).unwrap_or_default();
         shaped_like(&self.options.overrides, &hosts)
     }
 
-    /// Then `--fact` is for the new host only.
+    /// Whether the options describe a host that is not among `hosts`. If so, `--fact` applies only to that new host.
     fn describes_new_host(&self, hosts: &[Facts]) -> bool {
         let is_new = |name| full_name(name, hosts.iter().map(host_name)).is_none();
         self.options.like.is_some()
@@ -299,11 +299,12 @@ impl OpenSite {
         Some(self.environment().unwrap_or(default))
     }
 
-    /// The environment whose hosts alone count. With one tree, all hosts do.
+    /// The environment to which the hosts are limited. It is `None` if the site has only one tree, which all hosts then read.
     pub fn own_environment(&self) -> Option<&str> {
         if self.options.tree.has_environments() { self.environment() } else { None }
     }
 
+    /// Says where to save facts. `how` starts the sentence, for example "save `strata facts`".
     pub fn hint_for_facts(&self, how: &str) -> Result<String, Diagnostics> {
         let directory = self.kind.beside("facts")?;
         Ok(format!("{how} of each host as `{}/HOST.json`", directory.slashed()))
@@ -356,7 +357,7 @@ impl OpenSite {
         if let Some(classification) = Classification::of_scope(&variables)? {
             hosts =
                 hosts.into_iter().map(|host| classifier::apply(&classification, host)).collect();
-            // Without `parameters`, the file may as well have a variable named `classes`.
+            // Only `parameters` proves that it is a classifier's output. Otherwise `classes` may be a variable, so all variables stay.
             if variables.iter().any(|entry| entry.key.to_string().ends_with("parameters")) {
                 variables = Map::default();
             }

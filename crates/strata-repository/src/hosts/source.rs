@@ -18,9 +18,9 @@ pub struct SampleHosts {
     pub note: String,
 }
 
-/// The hosts of a site. The last part is only for a kind that makes up samples if it has no facts.
+/// Supplies the hosts of a site. The last three methods are only for a kind that has a substitute for missing facts.
 pub trait HostSource {
-    /// Reads the hosts, with the messages about their files or about a guess. An `environment` may spare it some.
+    /// Reads the hosts, with the messages about their files or about a guess. It may skip those outside the `environment`.
     fn read_hosts(
         &self,
         site: &OpenSite,
@@ -72,7 +72,7 @@ pub trait HostSource {
         Ok(SiteHosts { all: hosts.into(), ..SiteHosts::default() })
     }
 
-    // In the place of facts.
+    // Substitutes for facts.
 
     /// Returns the file of the hosts that `strata fetch` has brought, if they are the ones in use.
     fn fetched_hosts_path(&self, _site: &OpenSite) -> Option<PathBuf> {

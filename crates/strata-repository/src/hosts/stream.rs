@@ -117,7 +117,7 @@ impl<'a> Stream<'a> {
 
     fn host(&mut self) -> Result<Facts, StreamError> {
         loop {
-            // Most files have one host, and a caller may only ask whether there is a second.
+            // Guess only from the third host on: most files have one host, and a caller may only ask whether there is a second.
             if self.guessed.is_none() && self.hosts.len() >= 2 {
                 self.guessed = Some(self.guess());
             }
@@ -147,7 +147,7 @@ impl<'a> Stream<'a> {
         let Some(colon) = memchr::memchr(b':', rest) else { return HashMap::new() };
         let mut starts = Vec::new();
         for start in memmem::find_iter(rest, &rest[..colon]) {
-            // `trusted` often begins with `certname` too.
+            // `trusted` often begins with `certname` too. An object after a colon is a member of another, and so not a host.
             if !rest[..start].trim_ascii_end().ends_with(b":") {
                 starts.push(self.at + start);
             }

@@ -56,7 +56,7 @@ pub(super) enum Known<'s> {
 impl Summary {
     /// `facts` are two levels of an outline of `json`.
     pub(super) fn new(json: &str, facts: &Members<'_>) -> Self {
-        // A name with an escape has several spellings, so a search could miss it.
+        // A name with an escape has several spellings, so a search could miss it. An empty summary sends each search to the file.
         if has_escaped_name(json, facts) {
             return Self { text: Box::default(), name_limit: 0 };
         }

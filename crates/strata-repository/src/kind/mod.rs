@@ -52,7 +52,7 @@ pub trait Kind: Debug + Sync {
 /// How users name a kind, on the command line and in the site file.
 pub struct Usage {
     pub about: &'static About,
-    /// What Strata looks for, to say that there is none.
+    /// The files that mark such a site, in words. The error for a directory without any site lists them.
     pub signs: &'static str,
     /// The options that it takes, among those that not every kind does. Most are [`Options::given`].
     pub options: &'static [&'static str],
@@ -75,7 +75,7 @@ pub struct Search<'s> {
     pub listing: &'s Listing,
     /// The sites of the earlier kinds in the same place.
     pub earlier: &'s [OpenSite],
-    /// Whether it may leave the directory of the settings.
+    /// Whether the search may go on in the parents of the directory of the settings.
     pub may_go_up: bool,
 }
 

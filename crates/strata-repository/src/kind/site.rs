@@ -60,7 +60,7 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
         Err(Diagnostic::error("usage", format!("{} has no layers", site.about().title)).into())
     }
 
-    /// Returns the fleet of some hosts, or else of the selected ones. With `sops`, it decrypts all that the user has a key for.
+    /// Returns the fleet of `hosts`, or of the selected hosts for `None`. With `sops`, it decrypts all that the user has a key for.
     fn fleet(
         &self,
         site: &OpenSite,
@@ -150,7 +150,7 @@ pub struct LayerChecks {
     /// Whether a [real](crate::real) path is code that gets the merged values, although lint may not read it.
     /// A key that only such files name can be fixed.
     pub is_own_code: fn(&Path) -> bool,
-    /// Whether another version of the files has a host of the working tree.
+    /// Whether a host of the working tree also exists in another version of the files.
     pub has_host_in: fn(&OpenSite, &Facts, &dyn Files) -> bool,
 }
 

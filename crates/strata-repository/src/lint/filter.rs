@@ -97,7 +97,7 @@ impl<Site> Checked<Site> {
         let confirmed: HashSet<_> =
             of_all_hosts.report.findings.iter().map(|finding| identity(finding, sources)).collect();
         self.report.findings.retain(|finding| {
-            // An error needs only one host.
+            // One host is enough to prove an error, so errors need no confirmation.
             confirmed.contains(&identity(finding, &self.sources))
                 || finding.severity == Severity::Error
                 || finding.code == Rule::FailingHost.code()

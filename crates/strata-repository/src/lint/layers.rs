@@ -104,7 +104,7 @@ pub fn lint(
         config: Some(config),
         repository: linter.repository,
         fixes,
-        // Layers are never quoted.
+        // A report never quotes the values of layers, so none counts as ordinary.
         is_ordinary: Box::new(|_, _| false),
     })
 }

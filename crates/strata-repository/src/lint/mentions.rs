@@ -50,7 +50,7 @@ impl<'r> Mentions<'r> {
     pub fn withhold_fixes(&mut self, report: &mut Report, sources: &SourceMap) {
         let mut named = Vec::new();
         for finding in &mut report.findings {
-            // Removing a duplicate leaves the key.
+            // Removing a duplicate leaves the key, so that fix needs no search.
             if finding.fix.is_some() && finding.code != Rule::DuplicateKey.code() {
                 let root_key = || finding.path.clone().unwrap_or_default();
                 let name = key_at(finding, sources).unwrap_or_else(root_key);

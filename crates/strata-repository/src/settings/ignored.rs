@@ -14,7 +14,6 @@ use super::Settings;
 use super::read::{SettingsReader, compiled};
 
 impl SettingsReader<'_> {
-    /// Reads the table `[diff]`.
     pub(super) fn ignored_files(&mut self, table: &Value<'_>) -> Vec<GlobMatcher> {
         self.fields(table, |fields| fields.get("ignore", Self::path_globs)).unwrap_or_default()
     }

@@ -23,13 +23,13 @@ pub use draft::{common_settings, facts_in, quoted, setting, site_table};
 pub use read::{SettingsReader, rule_named, suggestion};
 pub use toml_span::Value as Toml;
 
-/// The size of the site file. A larger one is an error.
+/// The size limit of the site file. A larger one is an error.
 const MAX_BYTES: u64 = 1 << 20;
 
 /// The site file. Paths are relative to the working directory, so that messages show them as the user would type them.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
-    /// Where the user works.
+    /// The user's directory, where the search for the site file starts.
     pub directory: PathBuf,
     /// The kinds whose tables it may have.
     pub kinds: Kinds,
@@ -47,7 +47,7 @@ pub struct Settings {
     pub(crate) file: Option<PathBuf>,
 }
 
-/// The judge of a site. Without a table `[secrets]`, it knows only the usual names.
+/// Decides which names of a site are secrets. Without a table `[secrets]`, it knows only the usual names.
 #[derive(Clone, Debug)]
 struct SiteSecrets(Secrets);
 
@@ -59,7 +59,7 @@ impl Default for SiteSecrets {
 
 /// What a site file says to one kind.
 pub trait KindSettings: Any + Debug + Send + Sync {
-    /// Lists the paths of the site that it names, if that leaves no room for another site with facts.
+    /// Lists the paths of the project that it names. If there are any, a `hiera.yaml` beside the site file is not taken as the site.
     fn site_paths(&self) -> Vec<&str> {
         Vec::new()
     }
@@ -74,11 +74,11 @@ pub trait KindSettings: Any + Debug + Send + Sync {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SettingsChange {
     None,
-    /// Each side follows its own site file.
+    /// Each side follows its own site file, so the diff covers the edit.
     Compared,
-    /// Both sides read their files by the settings of the working tree.
+    /// The edit changes how files are read. Both sides use the settings of the working tree, so the diff does not cover it.
     Layout,
-    /// Both sides have the hosts of the working tree.
+    /// The edit changes where the hosts are. Both sides have the hosts of the working tree, so the diff does not cover it.
     Facts,
 }
 
@@ -133,7 +133,7 @@ impl Settings {
         self
     }
 
-    /// Whether it names a site that leaves no room for another with facts.
+    /// Whether it names a project, so that a `hiera.yaml` beside it is not taken as the site.
     pub fn names_site(&self) -> bool {
         self.of_kinds.iter().any(|part| !part.site_paths().is_empty())
     }
@@ -155,12 +155,12 @@ impl Settings {
         if self.lint_errors.is_empty() { Ok(self) } else { Err(self.lint_errors) }
     }
 
-    /// The one judge of guessed secrets, with the names under `[secrets]`.
+    /// Decides which values look like secrets, using the names under `[secrets]` too.
     pub const fn secrets(&self) -> &Secrets {
         &self.secrets.0
     }
 
-    /// Returns the judge for a diff, unless the user has asked to reveal its guesses.
+    /// Returns the rules by which a diff guesses secrets, or `None` if the user has passed `--reveal`.
     pub const fn guesses(&self) -> Option<&Secrets> {
         if self.reveals_suspected_secrets { None } else { Some(self.secrets()) }
     }
@@ -186,7 +186,7 @@ impl Settings {
             .join(Self::FILE_NAME)
     }
 
-    /// Explains a missing path that the user did not type.
+    /// Checks that a `path` from the site file exists. The error names the `setting`, because the user did not type the path.
     ///
     /// Only a command that uses a path checks it: facts are often absent from a fresh checkout,
     /// and `strata fmt` should still run there.

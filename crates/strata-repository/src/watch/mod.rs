@@ -70,12 +70,12 @@ impl Watcher {
         let (sender, events) = channel();
         let spare_sender = sender.clone();
         let handle = move |event: notify::Result<Event>| {
-            // Reading the site causes events too. The send fails only when the watcher is dropped.
+            // Reading the site causes events too, so drop those. The send fails only when the watcher is dropped.
             if !event.as_ref().is_ok_and(is_reading) {
                 let _ = sender.send(event);
             }
         };
-        // A directory with two names would report its changes under only one of them.
+        // Do not follow links: a directory with two names would report its changes under only one of them.
         let system = RecommendedWatcher::new(handle, Config::default().with_follow_symlinks(false));
         let system = match system {
             Err(error) if !is_limit(&error) => return Err(warning(&error)),
@@ -187,7 +187,7 @@ impl Watcher {
             self.roots.retain(|root| !has_new_directory(root));
         }
 
-        // Only a plain file inside a root leaves every given path leading where it did.
+        // Unless only plain files inside the roots have changed, a given path may now lead elsewhere, and must be resolved again.
         let has_lost_watch = self.roots.len() + self.links.len() < watches;
         let has_new_link = changed.iter().any(|path| path.is_symlink());
         if has_lost_watch || has_new_link || !directories.is_empty() {
@@ -226,11 +226,11 @@ impl Watcher {
         if !root.is_dir() {
             return above;
         }
-        // The directory above may be unreadable, such as `/home`. The root can still be watched.
+        // Ignore a failure of `above`: that directory may be unreadable, such as `/home`, while the root can still be watched.
         self.watch_tree(root)
     }
 
-    /// The nearest directory above reports when the path appears or is replaced.
+    /// Watches the nearest directory above a path, which reports when the path appears or is replaced.
     fn watch_above(&mut self, path: &Path) -> notify::Result<()> {
         match path.ancestors().skip(1).find(|above| above.is_dir()) {
             Some(above) => self.watch(above, RecursiveMode::NonRecursive),
@@ -261,7 +261,7 @@ impl Watcher {
     fn matters(&self, path: &Path) -> bool {
         match self.root_of(path) {
             Some(root) => path.strip_prefix(root).is_ok_and(|inside| !is_noise(inside)),
-            // The directories above the roots and links report all their entries.
+            // The directories above the roots and links report all their entries. Only those on the way to a watched path matter.
             None => self.roots.iter().chain(&self.links).any(|watched| watched.starts_with(path)),
         }
     }
@@ -303,7 +303,7 @@ fn resolve(path: &Path, links: &mut BTreeSet<PathBuf>) -> Option<PathBuf> {
     Some(canonical_directory(&resolved))
 }
 
-/// Windows has several spellings of a directory, and roots are compared by theirs.
+/// Resolves the directory of a path on Windows, which has several spellings of one. Roots are compared by their spelling.
 fn canonical_directory(path: &Path) -> PathBuf {
     if cfg!(windows)
         && let Some((directory, name)) = path.parent().zip(path.file_name())

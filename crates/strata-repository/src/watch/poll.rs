@@ -9,7 +9,7 @@ use std::time::{Duration, Instant, SystemTime};
 use super::is_noise;
 
 const SHORTEST_PAUSE: Duration = Duration::from_millis(500);
-/// A pause is so many times as long as a look, which leaves a large site most of a core.
+/// A pause is this many times as long as the last look, so that polling a large site takes little of a core.
 const PAUSE_FACTOR: u32 = 10;
 
 /// The time and the size of each file. A directory has none, because its time changes with its entries.

@@ -40,7 +40,7 @@ pub(crate) fn compare_at(key: &str, steps: &[WrittenStep], states: OldAndNew<&St
         None => Ok(None),
     });
     let has_error = states.old.error().is_some() || states.new.error().is_some();
-    // A step that fits several members is an error of `follow`. Any difference of the key may matter then.
+    // `follow` fails for a step that fits several members. Then, or if a lookup fails, compare the whole key.
     let (Ok(old), Ok(new), false) = (found.old, found.new, has_error) else {
         return compare(key, states);
     };
@@ -86,7 +86,7 @@ fn edits_between(key: &str, states: OldAndNew<&State>, maps_in_lists: MapsInList
         (Some(old), Some(new)) if old.is_like(new) => return Vec::new(),
         (_, Some(_)) => Kind::Fails,
         (Some(_), None) => Kind::Recovers,
-        // The values differed only in that one was `Sensitive`.
+        // The caller has found a difference, so equal values differed only in that one was `Sensitive`.
         (None, None) if old == new => Kind::Changed,
         (None, None) => {
             let mut finder = EditFinder { key, maps_in_lists, edits: Vec::new() };
@@ -126,7 +126,7 @@ impl EditFinder<'_> {
         } else if let (Some(old), Some(new)) = (old.as_seq(), new.as_seq()) {
             self.compare_lists(path, OldAndNew { old, new });
         } else {
-            // A value that becomes a secret, or stops being one, may be the same secret.
+            // A value that becomes a secret, or stops being one, may be the same secret. So hide both sides.
             let is_secret = old.contains_marks() || new.contains_marks();
             let old = hidden_if(is_secret, old);
             let new = hidden_if(is_secret, new);
@@ -192,12 +192,12 @@ impl EditFinder<'_> {
 
         let lost: Vec<_> = matching.lost().map(|position| &lists.old[position]).collect();
         let gained: Vec<_> = matching.gained().map(|position| &lists.new[position]).collect();
-        // A lost member may be the plain text of a gained secret, and the reverse.
+        // A lost member may be the plain text of a gained secret, and the reverse. So a secret on one side hides the other.
         self.add_members(path, Kind::MemberRemoved, &lost, has_secret(&gained));
         self.add_members(path, Kind::MemberAdded, &gained, has_secret(&lost));
 
         if matching.is_reordered() {
-            // Without values, hosts with different lists share the edit. Origins say where to look.
+            // The edit gets nulls instead of the lists, so that hosts with different lists share it. The origins give its locations.
             let OldAndNew { old, new } = lists.map(|list| Value::NULL.at(list[0].origin()));
             self.edits.push(self.edit(path, Kind::Reordered, Some(&old), Some(&new)));
         }

@@ -60,7 +60,7 @@ pub(crate) fn without_values(tally: Tally) -> Tally {
 fn template_without_values(tallied: &ChangeOfHosts) -> Option<Edit> {
     let edit = &tallied.change.edit;
     let has_value = edit.old.value().is_some() || edit.new.value().is_some();
-    // Only the value shows that a resource is taken off the host.
+    // Only the value shows that a resource is taken off the host, so such an edit keeps it.
     if !has_value || edit.makes_absent() {
         return None;
     }

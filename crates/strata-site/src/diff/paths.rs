@@ -36,7 +36,7 @@ impl<'p> DiffPaths<'p> {
         let Some(all) = self.inside(key) else { return compare(key, states) };
         let mut edits = Vec::new();
         for steps in all {
-            // One path may lie inside another.
+            // One path may lie inside another, so drop the edits that are already known.
             let mut more = compare_at(key, steps, states);
             more.retain(|edit| !edits.contains(edit));
             edits.extend(more);

@@ -137,7 +137,6 @@ fn end_of_step(text: &str) -> Option<usize> {
     Some(length_inside_quotes + 2)
 }
 
-/// Returns the `ensure` in a map of attributes.
 fn ensure_of(attributes: &Value) -> Option<&Value> {
     attributes.as_map()?.get(Key::new("ensure"))
 }
@@ -171,7 +170,7 @@ pub(crate) fn within_module(mut resource: &str) -> &str {
 pub(crate) fn block_of_setting(address: &str) -> Option<&str> {
     match address.rsplit_once('.')? {
         (block, "lifecycle" | "provider" | "providers" | "depends_on") => {
-            // A resource may have such a name too, as in `aws_iam_role.provider`.
+            // A resource may have such a name too, as in `aws_iam_role.provider`. Then `block` is only a type, without a name.
             let has_type_and_name = within_module(block).trim_start_matches("data.").contains('.');
             has_type_and_name.then_some(block)
         }

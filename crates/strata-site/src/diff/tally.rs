@@ -100,7 +100,7 @@ impl Tally {
                 new_locations.extend(edit.new.locations(new_sources));
             }
             if edit.kind == Kind::Reordered {
-                // Its values only carried the locations.
+                // The values of such an edit are nulls that only carried the locations.
                 edit.old = State::Missing;
                 edit.new = State::Missing;
             }

@@ -9,11 +9,11 @@ use crate::model::{Doubt, HostAnswer, HostId, State};
 /// Who decides how a key is merged.
 #[derive(Clone, Copy)]
 pub enum Merging<'v> {
-    /// `lookup_options`, the manifest or the document.
+    /// The data decides, in `lookup_options`, the manifest or the document.
     OfData,
     /// The Puppet code that reads the key, and else the data.
     OfCode,
-    /// The question.
+    /// The caller gives the merge, as with `--merge`.
     Given(&'v Value),
 }
 

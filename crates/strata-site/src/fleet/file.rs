@@ -35,12 +35,12 @@ pub trait AnyFile: Sync {
     /// Returns the last line of the value of one of [`Self::keys`], given the line of the key.
     fn last_line(&self, line: usize) -> usize;
 
-    /// `None` if the file cannot be read.
+    /// Returns the text and the root values, or `None` if the file cannot be read.
     fn contents(&self) -> Option<Contents<'_>>;
 }
 
 impl dyn AnyFile + '_ {
-    /// Like [`AnyFile::listing`], for a file with any layout. Only some need the `secrets`.
+    /// Like [`AnyFile::listing`], but it lists a file whose secrets cannot be located as code. Only then does it call `secrets`.
     pub fn lines<'s>(&self, secrets: impl FnOnce() -> &'s CodeSecrets) -> Vec<Line> {
         let as_code =
             || self.contents().map_or_default(|contents| secrets().listing_of_data(&contents));
@@ -67,14 +67,14 @@ impl dyn AnyFile + '_ {
     }
 }
 
-/// How one value of a file fares. Each number counts hosts that read the file.
+/// The outcomes for one value of a file. Each number counts hosts that read the file.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Fate {
     /// The value is the answer.
     pub won: usize,
     /// The value is merged with others.
     pub merged: usize,
-    /// The values that win instead.
+    /// The locations of the values that win instead.
     pub shadowed: BTreeMap<Location, usize>,
     /// The result depends on a level that Strata cannot run, or on a token in `lookup_options`.
     pub unknown: usize,

@@ -63,7 +63,7 @@ impl Parsed<'_> {
         else {
             return line;
         };
-        // A block of text ends after its last newline.
+        // A block of text ends after its last newline, so trim that to stay on its last line.
         let written = self.text.text().get(..entry.end).unwrap_or_default().trim_end();
         self.text.line_at(written.len() as u32).max(line)
     }
@@ -106,7 +106,7 @@ fn cuts(
     for range in hidden {
         cuts.push(Cut { range, placeholder: HIDDEN_VALUE });
     }
-    // No host reads a second document, so nothing says which of its values are secret.
+    // No host reads a second document, so nothing says which of its values are secret. Cut all of it.
     if let Some(start) = next_data(file, document_end) {
         cuts.push(Cut { range: start..file.text.text().len(), placeholder: "…" });
     }
@@ -205,7 +205,7 @@ fn with_cuts(file: Parsed<'_>, mut cuts: Vec<Cut>) -> Vec<Line> {
     cuts.sort_unstable_by_key(|cut| (cut.range.start, Reverse(cut.range.end)));
     let mut cuts = cuts.into_iter().peekable();
     let source = file.text.text();
-    // The range is backwards if a cut goes past the end of the line.
+    // The range is backwards if a cut goes past the end of the line. The slice is then empty.
     let slice = |range: Range<usize>| source.get(range).unwrap_or_default();
 
     let mut lines = Vec::new();

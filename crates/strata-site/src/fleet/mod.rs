@@ -157,7 +157,7 @@ pub trait AnyFleet: Any + Send + Sync {
         Diagnostics::new()
     }
 
-    /// Lists the reasons why the real hosts of some rows may get something else.
+    /// Lists the reasons why the real hosts of some rows may get something else. `has_own_merge` says that the user chose the merge.
     fn notes_on_rows(
         &self,
         _key: &LookupKey,
@@ -235,6 +235,7 @@ impl dyn AnyFleet {
         if self.keys().contains(&*root.to_string()) {
             return true;
         }
+        // A value that only a plan can tell is not among the keys, so look for the doubt that stands for it.
         let is_computed = |host| {
             let doubts = self.ask_as_code_does(key).doubts(host);
             doubts.iter().any(|doubt| matches!(doubt.cause, Cause::Computed))
@@ -283,7 +284,7 @@ impl dyn AnyFleet {
         Ok((state, locations))
     }
 
-    /// Hides today's secrets in a diff of earlier revisions, which may have them in plain text.
+    /// Hides in a diff the values that are secrets in this fleet. An earlier revision may have them in plain text.
     pub fn hide_secrets_in(&self, diff: &mut Diff) {
         diff.hide(|key| self.is_secret(&LookupKey::root_only(key)));
         let changes = diff.groups.iter().chain(&diff.no_effect).flat_map(|group| &group.changes);

@@ -15,6 +15,7 @@ impl dyn AnyFleet {
         if !self.takes_dots_in_root_keys() || key.segments().is_empty() {
             return Ok(key);
         }
+        // A root key may have dots, so try `a.b.c` as `"a.b".c` and as `"a.b.c"`. The plain reading wins if it has a value.
         for (end, _) in text.match_indices(['.', '[']).skip(1).chain([(text.len(), "")]) {
             let (root, steps) = text.split_at(end);
             let Some(root) = Key::known(root) else { continue };
@@ -32,7 +33,7 @@ impl dyn AnyFleet {
 
     /// Writes a root key as the start of a path.
     pub fn path_of_key(&self, root: &str) -> String {
-        // The locals of a stack and the arguments of its calls have their addresses as keys.
+        // The locals of a stack and the arguments of its calls have addresses as keys. These have a dot, and get no prefix.
         match self.about().variable_prefix {
             Some(_) if root.contains('.') => root.to_owned(),
             Some(prefix) => format!("{prefix}{root}"),
@@ -74,7 +75,7 @@ impl dyn AnyFleet {
         question.groups().iter().any(|hosts| question.state(hosts[0]).value().is_some())
     }
 
-    /// Reads again a key that was parsed without a site.
+    /// Parses a key again as `typed_key` does. The first parse had no site, and so could not choose among its meanings.
     pub(crate) fn meant_key(&self, key: &LookupKey) -> LookupKey {
         self.typed_key(key.as_str()).unwrap_or_else(|_| key.clone())
     }

@@ -119,7 +119,7 @@ impl dyn AnyFleet {
     /// Lists the files that may have values, but are not among the [`AnyFleet::files`].
     pub(crate) fn unlisted_files(&self) -> Vec<String> {
         let Some(layers) = self.layers() else { return Vec::new() };
-        // A stack that does not load has no layers at all.
+        // A stack that does not load has no layers at all, so only its error names the broken file.
         let errors = layers.all_hosts().into_iter().filter_map(|host| self.failure(host));
         let mut broken: BTreeSet<_> =
             errors.filter_map(|error| Some(error.location.clone()?.file)).collect();
@@ -144,9 +144,9 @@ impl dyn AnyFleet {
         files
     }
 
-    /// Lists the root keys that a host has or may have, if that takes no evaluation.
+    /// Lists the root keys that a host has or may have. Returns `None` if the keys are declared, or need an evaluation.
     ///
-    /// Returns `None` for a host that fails, because each of its lookups has a result.
+    /// It also returns `None` for a host that fails, because it has a result, the failure, for every key.
     pub(crate) fn free_keys_of(&self, host: HostId) -> Option<impl Iterator<Item = Key>> {
         let layers = self.layers()?;
         if !layers.has_free_keys() || layers.table.rules.is_evaluated {
@@ -178,7 +178,7 @@ impl AnyFleet for LayeredFleet {
         }
         let layers = self.table.layers.iter().zip(&self.readers);
         let read = layers.filter(|(_, readers)| !readers.is_empty());
-        // A framework may make a key that no layer has.
+        // A framework may make a key that no layer has, so free keys are also taken from the results.
         let results = self.table.results.iter().flatten().filter(|_| self.has_free_keys());
         read.map(|(layer, _)| &layer.values).chain(results).flatten().map(super::name_of).collect()
     }
@@ -318,7 +318,7 @@ fn variables_of_patterns(hosts: &[strata_lookup::Facts]) -> Vec<&'static str> {
             keys.push(entry.key);
         }
     }
-    // By itself, this one says no more than the name of the host.
+    // As the only fact, `environment` says no more than the name of the host, so leave it out.
     if keys == [Key::new("environment")] {
         return Vec::new();
     }

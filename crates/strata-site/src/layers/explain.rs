@@ -28,7 +28,7 @@ impl LayeredFleet {
         let deep_merge = self.key(key.root()).and_then(|root| root.deep_merge);
         let decisions = if result.is_ok() { self.merge_decisions(host, key) } else { Vec::new() };
         let trace = self.table.form.trace(self, host, key);
-        // The trace of plain settings is about the part that was asked for. Other reports are about the root key.
+        // The trace of plain settings is about the part that was asked for. Other reports are about the root key, and are narrowed below.
         let is_evaluated = self.table.rules.is_evaluated;
         let is_of_root_key = is_evaluated || trace.is_none();
         let Trace { levels, references } = trace.unwrap_or_else(|| Trace {
@@ -69,7 +69,7 @@ impl LayeredFleet {
     /// Repeats the deep merge of a key, and returns what it decides at each path below the key.
     fn merge_decisions(&self, host: HostId, key: &LookupKey) -> Vec<(Path, Decision)> {
         let Some(root) = self.key(key.root()) else { return Vec::new() };
-        // The path of a decision would show the names inside a secret.
+        // The path of a decision would show the names inside a secret, so a secret gets no decisions.
         if root.deep_merge.is_none() || root.is_secret || self.rules_of(host).has_own_merge {
             return Vec::new();
         }
@@ -143,7 +143,7 @@ impl LayeredFleet {
         {
             return Some((entry.key_origin, self.as_written(entry)));
         }
-        // An explanation has the origin of the part that was asked for.
+        // The origin may also be that of a part inside the value, because an explanation is about the part that was asked for.
         let is_at_origin = |part: &Value| part.origin() == origin;
         if let Some(entry) = entries().find(|entry| has_part(&entry.value, &is_at_origin)) {
             return Some((origin, self.as_written(entry)));

@@ -13,7 +13,7 @@ use crate::{AnyFile, Fate, LevelName, Line};
 
 pub(super) struct File<'f> {
     pub fleet: &'f LayeredFleet,
-    /// There is at least one.
+    /// The layers that the file holds. There is at least one.
     pub layers: &'f [LayerId],
 }
 
@@ -105,7 +105,7 @@ impl AnyFile for File<'_> {
             let mut values =
                 chain.iter().rev().filter_map(|it| Some((it.layer, fleet.entry(*it, entry.key)?)));
             let Some((top, winner)) = values.next() else { continue };
-            // Where keys are free, as in plain settings, each is deep. But only maps merge there.
+            // Where keys are free, as in plain settings, each has a deep merge. But only maps merge there, and lists in some frameworks.
             let merges_lists = fleet.rules_of(*host).merges_lists_by_position;
             let may_merge = !fleet.has_free_keys()
                 || merges_lists && entry.value.as_seq().is_some()
@@ -130,7 +130,7 @@ impl AnyFile for File<'_> {
             return None;
         }
         let outline = outline_of(text);
-        // A section such as `sops` is no data. As a secret, it loses its lines.
+        // A section such as `sops` is not data. Add it as a secret value, so that the listing hides its lines.
         let section = fleet.table.rules.hidden_section;
         for entry in outline.entries.iter().filter(|entry| entry.parent.is_none()) {
             if entry.name == Some(Key::new(section)) {
@@ -160,7 +160,7 @@ impl AnyFile for File<'_> {
             line: self.line_of(entry),
             value: self.fleet.as_written(entry),
         };
-        // In a broken file, nothing tells a key from a secret.
+        // In a broken file, keys cannot be told from secrets, so show none of it.
         if self.first().errors.has_errors() {
             return None;
         }

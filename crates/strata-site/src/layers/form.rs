@@ -14,7 +14,7 @@ use crate::test::catalog::{BlankCatalog, TestedCatalog};
 
 /// The part of a [`LayeredFleet`] that its kind provides. The defaults fit files that merge with nothing to declare.
 ///
-/// Each key is [as the layers have it](Self::key_for).
+/// The methods get each key [as the layers have it](Self::key_for).
 pub trait Form: Any + Send + Sync {
     // Values.
 

@@ -51,7 +51,7 @@ pub struct Reading {
     pub files: Arc<dyn Files>,
     /// Gets each file that is read.
     pub sources: Arc<SourceMap>,
-    /// Whether to read the layers of no host too. That is the default.
+    /// Whether to also read the layers that no host uses. That is the default.
     pub wants_all_files: bool,
     /// Whether the locals of stacks and the arguments of their calls are keys too. That is the default.
     pub wants_settings_in_code: bool,
@@ -61,7 +61,7 @@ pub struct Reading {
     pub now: Option<i128>,
     /// All environments or stacks, if the fleet may have only some. A key that `sops` encrypts for any of them is a secret.
     pub site_hosts: Arc<[Facts]>,
-    /// The judge of the site. Without it, evaluations guess no secret.
+    /// Decides which values look like secrets. Without it, evaluations guess no secret.
     pub secrets: Option<Secrets>,
 }
 
@@ -105,7 +105,7 @@ pub type LayerId = usize;
 /// What the reader of a kind has found.
 pub struct Table {
     pub rules: Rules,
-    /// For each host, or empty if none has its own.
+    /// The rules of each host, by id. It is empty if no host has rules of its own.
     pub host_rules: Vec<HostRules>,
     pub form: Box<dyn Form>,
     /// Lowest first.
@@ -151,7 +151,7 @@ pub struct Layer {
     pub file: String,
     /// `None` if the file is broken or was decrypted.
     pub source: Option<Arc<SourceFile>>,
-    /// Where a finding about all of it goes.
+    /// The location for a finding about the whole layer.
     pub start: Span,
     /// The first level that can name it.
     pub level: usize,
@@ -177,17 +177,17 @@ pub enum Choice {
 
 pub struct RootKey {
     pub name: LookupKey,
-    /// Where `deep` is set for it, which is nowhere in plain settings. Otherwise the highest layer replaces the others.
+    /// Where `deep` is set for it; plain settings have `Origin::NONE`. With `None`, the highest layer replaces the others.
     pub deep_merge: Option<Origin>,
     /// Whether it is a secret for any host.
     pub is_secret: bool,
     /// The paths into its value that a CCM manifest uses as credentials.
     pub credentials: Vec<Vec<Key>>,
-    /// Whether a comment has a rule for it, which needs the key to stay in `data`.
+    /// Whether a CCM document has a rule for it in a comment. That rule needs the key to stay in `data`.
     pub has_rule: bool,
-    /// Where its variable is, whose defaults have no locations of their own.
+    /// Where its variable is declared. This also locates the variable's defaults, which have no locations of their own.
     pub declaration: Origin,
-    /// It applies if no layer has the key.
+    /// The value that applies if no layer has the key.
     pub default: Option<Value>,
 }
 
@@ -202,7 +202,7 @@ impl LayeredFleet {
         let mut readers = vec![Vec::new(); table.layers.len()];
         for (host, choices) in (0..).zip(&table.choices) {
             for layer in choices.iter().filter_map(Choice::layer) {
-                // Two levels can name one layer.
+                // Two levels can name one layer, but a host is listed only once.
                 if readers[layer].last() != Some(&host) {
                     readers[layer].push(host);
                 }
@@ -392,7 +392,7 @@ pub fn name_of(entry: &Entry) -> &'static str {
     entry.key.as_str().unwrap_or_default()
 }
 
-/// Returns at least the facts that some paths lead to. A new host has no others than those that it was given.
+/// Returns at least the facts that some paths lead to. For a sample, such as a new host, the unknown facts count as absent.
 pub fn facts_along(host: &Facts, paths: &[Vec<Key>]) -> Result<Map, Diagnostics> {
     if host.is_sample() {
         return Ok(host.clone().without_unknowns().values);
@@ -415,7 +415,7 @@ fn copies_of_secrets(layers: &[Layer], keys: &BTreeMap<&str, RootKey>) -> Vec<&'
     if secrets.is_empty() {
         return Vec::new();
     }
-    // All results of one call have its origin.
+    // All results of one function call have that call's origin, so a copy must also have an equal value.
     let is_copy = |leaf: &Value| {
         let beside = leaf.origin().address().and_then(|address| secrets.get(&address));
         beside.is_some_and(|secrets| secrets.contains(&leaf))

@@ -78,7 +78,7 @@ impl LayeredFleet {
 
     /// Marks the secrets without knowing the host. The key is [as the layers have it](Self::own_key).
     pub(super) fn marked_by_key(&self, key: &LookupKey, value: &Value) -> Value {
-        // The segments of a path such as `users[name=ann]` do not reach its value, so any part of that may be secret.
+        // For a path such as `users[name=ann]`, the segments do not lead to its value. So hide all of it if the root key has a secret.
         let has_credentials = self.key(key.root()).is_some_and(|root| !root.credentials.is_empty());
         let has_secret_part = has_credentials || self.encrypted_keys().reaches_into(key.root());
         hidden_if(key.is_path() && has_secret_part, &self.mark(key.root(), key.segments(), value))

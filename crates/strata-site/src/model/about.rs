@@ -29,7 +29,7 @@ pub struct About {
     pub domain_of: fn(&str) -> Option<&str>,
     /// A condition for `--where`, as an example.
     pub condition_example: &'static str,
-    /// The note for a name after `--between` that is no host's.
+    /// The note for the error if a name after `--between` matches no host.
     pub between_note: Option<&'static str>,
 
     // Values.
@@ -61,7 +61,7 @@ pub struct About {
     pub resource_syntax: Option<ResourceSyntax>,
     /// The commented examples in a new file of tests.
     pub test_examples: &'static str,
-    /// The test in that file, from its name on, unless it should check a value.
+    /// The test in that file, from its name on. With `None`, Strata writes a test of a shared value or a retired key.
     pub first_test: Option<&'static str>,
     /// A key that no host should have, as an example.
     pub retired_key: &'static str,

@@ -29,7 +29,7 @@ pub enum Assumption {
 impl Assumption {
     /// Joins assumptions into one phrase, as in ``Debian 12 or RedHat 9, a likely role and no `rack` ``.
     pub fn summary(all: &BTreeSet<Self>) -> String {
-        // The labels of the samples show that they have no real names, so that is mentioned only alone.
+        // The labels of the samples already show that they have no real names. So mention `Name` only if it is the only assumption.
         let is_alone = all.len() == 1;
         let mentioned: Vec<_> =
             all.iter().filter(|&assumption| is_alone || *assumption != Self::Name).collect();

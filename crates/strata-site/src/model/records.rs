@@ -154,7 +154,7 @@ fn reason_for_doubt(change: &Change) -> Option<&str> {
     if change.assumes.is_empty() {
         return None;
     }
-    // A script that does not read `assumes` takes a change without a reason as certain.
+    // Give a reason anyway: a script that does not read `assumes` takes a change without one as certain.
     Some("it holds for a typical host, and may not for all")
 }
 
@@ -172,7 +172,6 @@ pub fn fate_field(fate: &ResourceFate) -> Field {
     }
 }
 
-/// Returns a field that is `true`.
 fn flag(name: &'static str) -> Field {
     (name, Value::bool(true))
 }
@@ -301,7 +300,7 @@ pub fn certainty(group: &diff::Group) -> Vec<Field> {
     if group.changes.iter().any(|change| change.edit.is_of_resource) {
         fields.push(("certain", Value::bool(group.is_certain())));
     }
-    // The first change says what the whole group assumes.
+    // All changes of a group have the same assumptions, so the first one stands for all.
     fields.extend(assumes(&group.changes[0].assumes));
     fields
 }

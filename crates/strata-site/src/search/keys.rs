@@ -32,7 +32,7 @@ pub fn find_readers<'k>(
     words: &'k Words,
     keys: &[&'k str],
 ) -> Vec<(&'k str, Location)> {
-    // A variable may be read, and be defined nowhere.
+    // Code may read a variable that is defined nowhere, so search for the text itself too.
     let mut read = if keys.contains(&words.text()) { Vec::new() } else { vec![words.text()] };
     read.extend(keys.iter().take(MAX_READ_KEYS));
     fleet.readers_of(&read)

@@ -52,7 +52,7 @@ impl ValueReach {
         fields
     }
 
-    /// Returns the reach of each value. Each key is merged as the code does that reads it.
+    /// Returns the reach of each value. Each key gets the merge of the code that reads it.
     pub fn of_all(fleet: &dyn AnyFleet, values: &[FoundValue]) -> Vec<Self> {
         let mut readers = HashMap::new();
         let mut positions_by_key: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
@@ -78,7 +78,7 @@ impl ValueReach {
     }
 }
 
-/// `readers` has the hosts of each file, in ascending order.
+/// Returns the reach of some `values` of one root key. `readers` has the hosts of each file, in ascending order.
 fn reach_in_key(
     fleet: &dyn AnyFleet,
     key: &str,
@@ -129,7 +129,7 @@ fn reach_in_key(
         reach.readers = readers.len();
         reach.undecided =
             undecided.iter().filter(|host| readers.binary_search(host).is_ok()).count();
-        // The other readers of a token may just make another string of it.
+        // The other readers of a token may just resolve it to another string, so they do not count as overridden.
         if !found.is_resolved {
             reach.overridden = reach.readers.saturating_sub(reach.hosts + reach.undecided);
         }

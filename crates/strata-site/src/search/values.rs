@@ -47,7 +47,7 @@ struct ItemPath {
     steps: Box<str>,
     /// The whole path as it is printed, such as `app.users[alice].uid`.
     printed: Box<str>,
-    /// The length of `printed` before its first position.
+    /// The length of `printed` before its first list position, such as `[0]`. `None` if it has no position.
     list_length: Option<usize>,
 }
 
@@ -86,14 +86,14 @@ pub struct FoundValue {
     pub printed_path: String,
     /// The path of the list, if the value is in a member without a name. A merge may give that another position.
     pub list_path: Option<String>,
-    /// `None` if the path has the words.
+    /// The value that has the words, or `None` if the path has them instead.
     pub value: Option<Value>,
     /// Where it is written.
     pub location: Location,
     /// The value as it is written, whatever has matched. It has no content if it is a secret.
     pub(super) written: Value,
     pub(super) offset: Option<u32>,
-    /// Whether only some of the hosts that get the written value make this string of it.
+    /// Whether it is a string that a token resolves to. Other hosts may get another string from the same token.
     pub(super) is_resolved: bool,
 }
 
@@ -102,7 +102,7 @@ impl FoundValue {
     pub fn excerpt(&self, words: &Words) -> Option<Value> {
         const BEFORE: usize = 20;
         let Some(value) = &self.value else {
-            // The entries of a map are matches of their own.
+            // The path has matched. Show only a scalar or a flat list, because the entries of a map are matches of their own.
             return Some(self.written.clone())
                 .filter(|value| value.depth() <= 1 && value.as_map().is_none());
         };
@@ -135,7 +135,7 @@ impl FoundValue {
 }
 
 impl ValueIndex {
-    /// Reads all [data files](AnyFleet::files), whether or not a host does.
+    /// Reads all [data files](AnyFleet::files), even those that no host reads.
     pub fn new(fleet: &dyn AnyFleet) -> Self {
         let paths = Vec::from_iter(fleet.files());
         let files = parallel::map(&paths, |path| {
@@ -297,7 +297,7 @@ impl Item {
     }
 }
 
-/// Returns the strings in the results of a key that no file has for it, each with the file of its token.
+/// Returns the strings that hosts get for a key and that are not among its `written` ones, each with the file of its token.
 fn resolved(
     fleet: &dyn AnyFleet,
     key: &'static str,
@@ -310,7 +310,7 @@ fn resolved(
         let Some(value) = row.state.value() else { continue };
         let sources = fleet.sources(row.hosts[0]);
         for (steps, leaf) in value.leaves() {
-            // A secret is no string.
+            // `as_str` gives `None` for a secret, so none enters the index.
             let Some(text) = leaf.as_str().map(str::to_lowercase) else { continue };
             if written.contains(&(key, &*text)) || !seen.insert((text.clone(), leaf.origin())) {
                 continue;
@@ -361,7 +361,7 @@ impl Walk<'_> {
         }
     }
 
-    /// `outer` is the path of the map.
+    /// Indexes an entry of a map, and then its value. `outer` is the path of the map.
     fn entry(&mut self, outer: &ItemPath, path: &ItemPath, value: &Value, key_origin: Origin) {
         let text = &path.printed;
         let name = &text[outer.printed.len()..];
@@ -371,7 +371,7 @@ impl Walk<'_> {
         self.value(path, value);
     }
 
-    /// Only its whole path finds a member, because its name is a value inside it.
+    /// Indexes a member of a list with no text, so that only its whole path finds it. Its name is a value inside it, and found there.
     fn member(&mut self, path: &ItemPath, value: &Value) {
         self.add(path.clone(), ItemKind::Entry { name_start: 0 }, "", value, value.origin());
         self.value(path, value);

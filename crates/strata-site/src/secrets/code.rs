@@ -81,7 +81,7 @@ impl CodeSecrets {
         let mut search = FileSearch::new(self, contents.text.text());
         for root in contents.values.iter().filter(|root| root.value.contains_marks()) {
             for (path, leaf) in root.value.leaves().filter(|(_, leaf)| leaf.contains_marks()) {
-                // The name also finds a key that is written twice.
+                // Add the name too, which finds a key that is written twice.
                 let last_step = path.steps().last().map(ToString::to_string);
                 let name = last_name(last_step.as_deref().unwrap_or(root.name)).to_owned();
                 search.names.insert(name.clone());
@@ -163,12 +163,12 @@ impl<'s> FileSearch<'s> {
         let mut shown = String::new();
         for (member, separator) in members(line)? {
             let name = assignments(member).next().map(|(name, _)| name);
-            // In `{ name = "PIN", value = 4711 }`, another member says what is secret.
+            // In `{ name = "PIN", value = 4711 }`, another member says what is secret. So the members cannot be judged one by one.
             if name == Some("value") {
                 return None;
             }
             let is_known = known_names.iter().any(|known| Some(known.as_str()) == name);
-            // A member that opens an object has its value in the next ones.
+            // A member that opens an object has its value in the next ones, so judge its name with a stand-in.
             let statement = if separator == "{" { &format!("{member}{ANY_VALUE}") } else { member };
             if is_known || search.finds(member) || self.sets_secret(&[statement], variable) {
                 if separator == "{" {
@@ -209,7 +209,7 @@ impl<'s> FileSearch<'s> {
         }
         let passes_reference =
             assignments(line).next().is_some_and(|(_, value)| is_reference(value));
-        // The value of a secret name may start on the next line.
+        // The value of a secret name may start on the next line, so then judge the whole statement.
         let opens_secret =
             assignments(line).any(|(name, _)| self.secrets.guesses.is_secret_name(name));
         let statement = lines[..statement_length(lines)].join("\n");
@@ -246,7 +246,7 @@ fn without_value(line: &str, search: &TextSearch<'_>) -> String {
     let sign = line.find(|c| !is_in_name(c)).filter(|at| line[*at..].starts_with(['=', ':']));
     let Some(sign) = sign else { return format!("{}{SENSITIVE}", indentation(line)) };
     let (name, rest) = line.split_at(sign);
-    // Base64 ends with `=`, and a URL starts with a scheme.
+    // The sign may be part of the secret: Base64 ends with `=`, and a URL has `:` after its scheme. Then the start is not a name.
     let has_value = rest.contains(char::is_alphanumeric) || rest.contains(' ');
     if !has_value
         || rest.starts_with("://")

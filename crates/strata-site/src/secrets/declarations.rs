@@ -81,6 +81,7 @@ pub(super) fn unlogged_arguments(lines: &[&str]) -> Vec<usize> {
             let code = line.trim_start();
             code.is_empty()
                 || code.starts_with('#')
+                // `indent` counts a leading `- ` and `indentation` does not. So the dash of the next task is too far left to be inside.
                 || indentation(line).len() >= indent(lines[start])
         };
         let end = start + 1 + lines[start + 1..].iter().take_while(is_inside).count();
@@ -126,6 +127,7 @@ pub(super) fn wrapped_at(lines: &[&str]) -> Option<String> {
     Some(statement[before.len() + call.len()..].to_owned())
 }
 
+/// Whether an expression may have its value written out: it has a string or a heredoc, or starts with a number.
 pub(super) fn has_literal(code: &str) -> bool {
     code.contains(['"', '\'']) || code.contains("<<") || code.starts_with(char::is_numeric)
 }

@@ -97,7 +97,7 @@ impl<'f> Filter<'f> {
                 return edit.take_lines();
             }
         }
-        // The other side of a hidden value is often nearly the same, or is the secret that it replaces.
+        // Hide both sides: the other side of a hidden value is often nearly the same, or is the secret that it replaces.
         let is_hidden =
             |state: &State| state.value().is_some_and(|value| !value.marks().is_empty());
         let hides_both = edit.kind == diff::Kind::Changed && marked.iter().any(is_hidden);
@@ -129,7 +129,7 @@ impl<'f> Filter<'f> {
 
     /// Returns the offset of the first secret that an evaluation has put into a line, under any name of the place.
     fn secret_start(&self, place: &Place, line: &str) -> Option<usize> {
-        // A diff may have replaced other parts of the line, such as the name of the host.
+        // A diff may have replaced other parts of the line, such as the name of the host. Then it need not equal the known line.
         let is_altered = ["%{", "{{", SENSITIVE].iter().any(|token| line.contains(token));
         let mut first = None;
         for name in place.path.split(['.', '[']) {
@@ -149,7 +149,7 @@ impl<'f> Filter<'f> {
     /// Hides the title of a resource, the steps of a path and the reason of a doubt, if they come from a secret.
     fn hide_path(&self, edit: &mut Edit) {
         let mut key = edit.key.clone();
-        // `for_each` may have made a URL the key of an instance.
+        // `for_each` may have made a URL with a password the key of an instance.
         for password in content::url_passwords(&edit.key) {
             key = key.replace(password, SENSITIVE);
         }
@@ -186,7 +186,7 @@ impl<'f> Filter<'f> {
         }))
     }
 
-    /// Whether a message has a secret. It may well speak of `ENC[…]`, or of a `password: …`.
+    /// Whether a message has a secret. It may mention `ENC[…]` or `password: …` without having one, so those do not count.
     fn is_quoted_in(&self, message: &str) -> bool {
         let has_word = |line: &SecretLine| {
             ['"', '\'', '`']

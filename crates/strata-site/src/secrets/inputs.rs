@@ -112,7 +112,7 @@ impl Concealed {
         let mut shown = BTreeMap::new();
         for secret in secrets {
             let candidates = secret.candidates(&leaves, &written_at);
-            // An argument in code may itself be computed from the data, so it does not end the search.
+            // An argument in code may itself be computed from the data, so only inputs from the data count for the best evidence.
             let of_data = candidates.iter().filter(|candidate| candidate.input.key.is_some());
             let best = of_data.map(|candidate| candidate.evidence).max();
             let is_one_line = !secret.text.contains('\n');
@@ -123,7 +123,7 @@ impl Concealed {
                 let is_source = match evidence {
                     _ if Some(evidence) < best => false,
                     Evidence::PartOfText => !*shown.entry(text).or_insert_with(|| is_shown(text)),
-                    // A rendered template that is passed on is marked already, and too long to search for.
+                    // Skip an argument of several lines. That is a rendered template, which is marked already, and too long to search for.
                     _ => input.key.is_some() || is_one_line,
                 };
                 if is_source {
@@ -319,7 +319,7 @@ impl SecretInputs {
     /// Whether an input is at a path, which has the names from a root key on, joined with dots.
     pub(super) fn has_place(&self, path: &str) -> bool {
         let place = place_of(path, &Path::ROOT);
-        // A diff writes a host's own name as a token, also in a path.
+        // A diff writes a host's own name as a token, also in a path. So let the token match any text.
         if let Some((start, rest)) = place.split_once("%{")
             && let Some((_, end)) = rest.rsplit_once('}')
         {

@@ -61,7 +61,7 @@ pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
                 secrets.extend(secrets_below(&[], manifest).into_iter().cloned());
             }
         }
-        // A manifest with an unknown part may not parse.
+        // A manifest with an unknown part may not parse, so also search its lines for Base64.
         for line in lines_of_kubernetes_secrets(yaml) {
             let words = line.split([' ', '"', '\'', ',', '}']);
             secrets.push(Value::list(words.filter_map(from_base64).collect::<Vec<_>>()));

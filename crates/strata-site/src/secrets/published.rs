@@ -51,7 +51,7 @@ impl PublishingFilter {
     /// Adds the lines into which an evaluation has put secrets.
     pub fn add_lines(&mut self, lines: impl IntoIterator<Item = SecretLine>) {
         for line in lines {
-            // A line of a text that is secret as a whole may be as ordinary as `listen 80`.
+            // Search for copies only of a single word. A line of a text that is secret as a whole may be as ordinary as `listen 80`.
             if !line.secret.contains(char::is_whitespace) {
                 self.texts.add_guessed(&line.secret);
             }
@@ -110,7 +110,7 @@ impl PublishingFilter {
                 for leaf in &leaves {
                     let text = scalar_text(leaf).unwrap_or_default();
                     texts.add_guessed(text.trim());
-                    // A secret string of JSON is often made of inputs.
+                    // A secret string of JSON is often made of inputs, so collect its parts too.
                     let mut parts = Vec::new();
                     if let Ok(data) = json::parse(&text) {
                         judge.add_leaves(&place, &data, &mut parts);

@@ -108,7 +108,7 @@ impl EncryptedKeys {
             return value.map_leaves(mark_leaf);
         }
         if value.as_str().is_some() {
-            // A string in place of the map may have its members, as JSON does.
+            // A string in place of the map may contain the encrypted members, for example as JSON. So hide all of it.
             return value.clone().marked(Marks::SENSITIVE);
         }
         let Some(map) = value.as_map() else {

@@ -33,7 +33,7 @@ pub struct SecretTexts {
 impl SecretTexts {
     /// Adds the marked parts of a named value, and with `guesses` the parts whose names suggest a secret.
     pub fn add_named(&mut self, guesses: Option<&Secrets>, name: &str, value: &Value) {
-        // The names in there are those of other keys, and `convert_to: Sensitive` is not a password.
+        // The names in `lookup_options` are those of other keys, and `convert_to: Sensitive` is not a password.
         if name == "lookup_options" {
             return;
         }

@@ -11,7 +11,7 @@ use crate::model::{Row, State};
 /// Hides the guessed secrets in a row of a key. In a file whose name suggests secrets, that is every value.
 pub fn hidden_in_row(secrets: &Secrets, key: &str, row: &Row) -> State {
     let mut publishing = PublishingFilter::new(Some(secrets));
-    // Another part of the value may repeat its password.
+    // Collect the value's own secrets, because another part of it may repeat a password.
     if let Some(value) = row.state.value() {
         publishing.add(key, value);
     }

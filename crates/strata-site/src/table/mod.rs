@@ -40,7 +40,7 @@ pub struct TableOptions<'o> {
     pub paths: &'o [LookupKey],
     /// The merge that replaces that of the data.
     pub merge: Option<&'o Value>,
-    /// Whether each key is merged as the code does that reads it.
+    /// Whether each key gets the merge of the code that reads it.
     pub follows_code: bool,
     /// Whether sensitive values are shown. Encrypted ones never are.
     pub reveals: bool,
@@ -83,7 +83,7 @@ pub struct TableCell {
     pub is_inherited: bool,
     /// Whether a part of the value is only known after Terraform has applied it.
     pub has_unknown_part: bool,
-    /// Whether the value is only what Strata has instead of the real one, such as a template.
+    /// Whether the value is only a stand-in for the real one, such as a template that Strata cannot evaluate.
     pub is_in_doubt: bool,
     /// Where the value is written, for any of the hosts.
     pub locations: BTreeSet<Location>,
@@ -95,13 +95,12 @@ pub struct TableCell {
 struct TableBuilder<'b> {
     fleet: &'b dyn AnyFleet,
     options: TableOptions<'b>,
-    /// The hosts of each table.
     tables: &'b [Vec<HostId>],
     /// For each host of the fleet, the position of its table.
     table_of: Vec<Option<usize>>,
     /// See [`tables_by_key`].
     tables_by_key: Option<HashMap<Key, Vec<usize>>>,
-    /// For each table, the files that have the own values of one of its hosts.
+    /// For each table, the files that exactly one of its hosts reads, except for a base. Values from other files are inherited.
     own_files: Vec<HashSet<&'b str>>,
     filter: Option<Filter<'b>>,
     /// The hosts of all cells. Most sets occur in many rows, and are stored once.
@@ -244,7 +243,7 @@ impl TableBuilder<'_> {
         let host_sets = self.host_sets.lock().unwrap_or_else(PoisonError::into_inner);
         let column_of = numbered_by_sets(self.table_of.len(), host_sets.iter().map(|set| &**set));
         for table in &mut tables {
-            // The numbers of all sets have wide gaps, for which `gather` would make room.
+            // `column_of` numbers the hosts of all tables. Renumber those of this one, or `gather` would make room for the gaps.
             let columns = numbered(table.hosts.iter().map(|host| column_of[*host as usize]));
             table.columns = gather(&table.hosts, &columns);
             table.rows.sort_by_key(|row| !row.differs);
@@ -260,7 +259,7 @@ impl TableBuilder<'_> {
                 keys.push((self.fleet.path_of_key(root), LookupKey::root_only(root)));
             }
             if let Some(prefix) = self.fleet.about().variable_prefix {
-                // The variables of stacks are the cause of their other differences.
+                // List the variables of stacks first, because they cause the other differences.
                 keys.sort_by_key(|(path, _)| !path.starts_with(prefix));
             }
         }
@@ -309,7 +308,7 @@ impl TableBuilder<'_> {
         Ok(all)
     }
 
-    /// If the tables with a root key have few of all hosts, returns each of those as a group.
+    /// If the tables with a root key have few of all hosts, returns each of those hosts as a group of its own.
     fn few_hosts_with(&self, key: &LookupKey) -> Option<Vec<Vec<HostId>>> {
         if !self.options.paths.is_empty() {
             return None;

@@ -48,7 +48,6 @@ struct Provenance {
 
 struct KeyWalk<'w> {
     builder: &'w TableBuilder<'w>,
-    /// The hosts of the table.
     hosts: &'w [HostId],
     own_files: &'w HashSet<&'w str>,
     groups: &'w [HostGroup],
@@ -76,7 +75,7 @@ pub(super) fn of_key(
     };
     let values: Values<'_> = groups.iter().map(|group| group.state.value()).collect();
     walk.compare(path, &values);
-    // A value that Strata cannot evaluate looks alike for all hosts. Samples have so many doubts that no row would tell.
+    // A value that Strata cannot evaluate looks alike for all hosts, so it gets a row anyway. Samples have too many doubts for that.
     let has_doubt = groups.iter().any(|group| !group.depends_on.is_empty());
     if walk.found.rows.is_empty() && has_doubt && !builder.fleet.has_samples() {
         walk.found = KeyRows::default();
@@ -99,7 +98,7 @@ impl KeyWalk<'_> {
             self.found.value_count += count_leaves(first);
             return;
         }
-        // The keys of such a value are the names of plays and roles, so no path leads into it.
+        // A value that differs by play or role is a map by their names. No path leads into that map, so it gets one row.
         if self.groups.iter().any(|group| group.depends_on.contains(Doubt::OF_SCOPE)) {
             return self.add_row(path, values);
         }
@@ -115,7 +114,7 @@ impl KeyWalk<'_> {
         }
     }
 
-    /// Leaves out the row of the name itself, if the other rows show who has the member.
+    /// Compares named members of lists. It drops the row of their `name_key`, if the other rows show which hosts have the member.
     fn compare_members(&mut self, path: &str, members: &[Option<&Value>], name_key: Key) {
         let first_row = self.found.rows.len();
         self.compare(path, members);
@@ -151,7 +150,7 @@ impl KeyWalk<'_> {
         let cell_of_group = numbered((0..states.len()).map(looks));
         let hosts_of_cells = self.hosts_of_cells(&cell_of_group);
 
-        // A value beside a secret is often a real password too.
+        // A value beside a secret is often a real password too, so one secret hides the plain values of its row.
         let has_secret = states.iter().any(State::has_secret);
         let mut cells: Vec<TableCell> = Vec::new();
         for (group, cell) in cell_of_group.iter().map(|cell| *cell as usize).enumerate() {
@@ -164,7 +163,7 @@ impl KeyWalk<'_> {
                     has_unknown_part: state
                         .value()
                         .is_some_and(|value| self.builder.fleet.has_placeholder_in(value)),
-                    // Samples have doubts about nearly all values.
+                    // Samples have doubts about nearly all values, so flagging their cells would say nothing.
                     is_in_doubt: !doubts[group].is_empty() && !self.builder.fleet.has_samples(),
                     locations: BTreeSet::new(),
                     depends_on: BTreeSet::new(),
@@ -184,7 +183,7 @@ impl KeyWalk<'_> {
         self.found.rows.push(TableRow { path: path.to_owned(), differs, cells });
     }
 
-    /// Returns the doubts about one path, if the fleet can tell them from those about its key.
+    /// Returns the doubts about one path. `None` means that the doubts about the group's whole key apply.
     fn own_doubts(&self, group: &HostGroup, path: &str) -> Option<BTreeSet<String>> {
         let fleet = self.builder.fleet;
         if group.depends_on.is_empty() || fleet.has_samples() {
@@ -212,7 +211,7 @@ impl KeyWalk<'_> {
             Rc::new(Provenance { locations, is_inherited })
         };
         match state.value() {
-            // The members of a merged list have origins of their own.
+            // The members of a merged collection have origins of their own, so it cannot be cached by its origin.
             Some(value) if value.depth() > 0 => locate(),
             value => {
                 let origin = value.map_or(Origin::NONE, Value::origin);
@@ -294,7 +293,7 @@ fn can_pair_by_name(lists: &[Option<&Value>]) -> bool {
             }
         }
     }
-    // A list that lacks a name would give a member with that label instead.
+    // A path can also select a member by another of its strings. No name may select another member that way in any list.
     lists().all(|list| {
         let names = MemberNames::of(list);
         let is_label = |name: &str| {

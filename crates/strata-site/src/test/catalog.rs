@@ -24,7 +24,7 @@ pub trait TestedCatalog {
     /// Lists the resources of a type, or all.
     fn of_type(&self, ty: Option<&str>) -> FoundResources;
 
-    /// If it is certain that no host can have a resource of this type, lists the types that it may stand for.
+    /// If it is certain that no host can have a resource of this type, lists the known types, from which to suggest one.
     fn types_instead_of(&self, _ty: &str) -> Option<Vec<&'static str>> {
         None
     }
@@ -45,7 +45,7 @@ pub struct FoundResources {
 pub struct FoundResource {
     pub id: String,
     pub location: Option<Location>,
-    /// With their secrets marked. An opaque one is an unknown value.
+    /// The attributes, with their secrets marked. An opaque one is an unknown value.
     pub attributes: Map,
     /// The values that a run uses for attributes that are missing or null.
     pub defaults: Map,
@@ -183,7 +183,7 @@ impl FoundResource {
         if actual.value().map_or(Value::NULL, |value| value.unmark_deep().0) == *expected {
             return Truth::Holds;
         }
-        // The value that is expected of a secret is one too.
+        // If the actual value is a secret, hide the expected one too.
         let shown =
             |value: &Value| redacted(&hidden_if(actual.has_secret(), &content::mark(value)));
         Truth::Fails(Problem::Value {

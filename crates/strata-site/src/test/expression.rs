@@ -109,7 +109,7 @@ impl Expression {
             Condition::new(text, &names).map_err(|error| without_literal(error, text))?;
         let mut variables = Vec::new();
         let mut keys = Vec::new();
-        // `$env` is a map of all variables.
+        // `$env` is a map of all variables, so the condition may read any of them.
         let mut is_dynamic = text.contains("$env");
         let mut reads_resources = false;
         for reference in condition.program.references() {
@@ -327,7 +327,7 @@ fn without_literal(error: ExprError, text: &str) -> ExprError {
     let (before, rest) = text.split_at_checked(error.range.start).unwrap_or_default();
     let is_at_literal = error.stage == Stage::Syntax
         && rest.starts_with(|c: char| c.is_ascii_digit() || "\"'`".contains(c));
-    // A value that lacks its quotes is reported as an unknown name.
+    // A value that lacks its quotes is reported as an unknown name, so any error after a `=` may quote one.
     let follows_comparison = before.trim_end().ends_with('=');
     let may_quote_secret = text.contains(LOOKUP) && (is_at_literal || follows_comparison);
     if !may_quote_secret {

@@ -48,7 +48,7 @@ struct Reader<'f> {
     dialect: Dialect,
     about: &'f About,
     errors: Diagnostics,
-    /// Those of the current test.
+    /// The reasons why the current test does not fit this kind of site.
     misfits: Diagnostics,
 }
 
@@ -309,7 +309,7 @@ impl Reader<'_> {
     }
 }
 
-/// One item needs no list.
+/// Returns the members of a list. Any other value counts as a list of one.
 fn items(value: &Value) -> &[Value] {
     value.as_seq().map_or(std::slice::from_ref(value), |list| list)
 }

@@ -25,7 +25,7 @@ pub fn first(about: &About, fleet: Option<&dyn AnyFleet>) -> String {
 
 fn first_shared_line(fleet: &dyn AnyFleet) -> Option<String> {
     fleet.hosts().first()?;
-    // Among many charts, one host has few of the keys.
+    // Among many charts, one host has few of the keys. A shared key must be one of the first host's, so only try those.
     let of_first: HashSet<_> = fleet.keys_of(0).into_iter().map(LookupKey::root).collect();
     let mut candidates = fleet.keys().into_iter().filter(|key| of_first.contains(&Key::new(key)));
     candidates.find_map(|key| shared_line(fleet, key))

@@ -46,9 +46,9 @@ fn is_test(map: &Map) -> bool {
         let inner = entry.value.as_map();
         match name.as_str() {
             "name" => {}
-            // A task of Ansible.
+            // An `assert` with a map is a task of Ansible.
             "assert" if inner.is_some() => return false,
-            // A node classifier writes classes too, and Kubernetes has resources.
+            // These do not count by themselves: a node classifier writes `classes` too, and Kubernetes has `resources`.
             "classes" if !has_name => {}
             "resources" if !inner.is_some_and(has_reference) => {}
             known if SETTINGS.contains(&known) => checks += 1,

@@ -25,7 +25,7 @@ pub(super) fn first_unknown(
         }
         Expectation::Policy(assertion) => {
             let reads = assertion.condition.program.element_reads(Key::new(RESOURCES));
-            // A policy sees the `id` of each resource as an attribute.
+            // A policy sees the `id` of each resource as an attribute, so that name is always known.
             let mut reads = reads.iter().filter(|read| read.field != Key::new("id"));
             reads.find_map(|read| {
                 unknown_attribute(read.argument.and_then(Key::as_str), read.field, catalog)

@@ -23,7 +23,7 @@ impl PublishingFilter {
                 Problem::Condition { text, error, lookups, .. } => {
                     let plain = lookups.clone();
                     lookups.iter_mut().for_each(hide);
-                    // The condition and its error may quote what they read.
+                    // If a lookup had a secret, hide the condition and its error too, because they may quote what they read.
                     if *lookups != plain {
                         *text = None;
                         *error = error.take().map(|_| ("it cannot be evaluated".to_owned(), None));

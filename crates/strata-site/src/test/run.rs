@@ -147,7 +147,7 @@ fn hosts_of(
                     errors.push((hosts, truth));
                 }
             }
-            // Most samples lack the facts of a condition.
+            // Most samples lack the facts of a condition, so that makes the test incomplete only if no sample matches.
             Truth::Unknown if subjects.fleet.has_samples() => may_match = true,
             Truth::Unknown => {
                 hosts.retain(|host| selected.binary_search(host).is_ok());
@@ -202,7 +202,7 @@ fn check_value(
         state = actual_map.get(step).cloned().map_or(State::Missing, State::Value);
     }
 
-    // The value that is expected of a secret is one too.
+    // If the actual value is a secret, hide the expected one too.
     let is_secret = question.is_secret() || state.has_secret();
     let expected = match expected {
         Some(value) => State::Value(redacted(&hidden_if(is_secret, &content::mark(value)))),

@@ -84,7 +84,7 @@ impl<'c> LineDiff<'c> {
 
     /// Builds a hunk for each run. The context comes from the new lines, and no line is in two hunks.
     fn excerpt(&self, context_lines: usize) -> Excerpt {
-        // A value that becomes a secret, or stops being one, may be the same secret.
+        // A value that becomes a secret, or stops being one, may be the same secret. So an unmatched secret hides the other side.
         let hides_lost = has_unmatched_secret(&self.gained, &self.lost);
         let hides_gained = has_unmatched_secret(&self.lost, &self.gained);
 
@@ -124,7 +124,6 @@ impl<'c> LineDiff<'c> {
         Excerpt { hunks }
     }
 
-    /// Returns the texts to show for some lines.
     fn shown(&self, lines: &[TextLine<'_>]) -> Vec<String> {
         let mut texts = Vec::with_capacity(lines.len());
         for line in lines {
@@ -155,7 +154,7 @@ struct OpenBlocks<'t> {
 impl<'t> OpenBlocks<'t> {
     /// Returns the last of `lines` and the lines that enclose it. Each call must pass a longer start of the same text.
     fn above(&mut self, lines: &[TextLine<'t>]) -> Vec<String> {
-        // An element of a YAML list may have the indentation of its key.
+        // An element of a YAML list may be indented like its key, so the dash counts as indentation.
         let indentation = |line: &str| line.len() - line.trim_start_matches([' ', '\t', '-']).len();
         let unread = lines.iter().skip(self.lines_read);
         for line in unread.filter(|line| !line.shown.trim().is_empty()) {
@@ -195,7 +194,6 @@ fn has_unmatched_secret(lines: &[&TextLine<'_>], others: &[&TextLine<'_>]) -> bo
     false
 }
 
-/// Counts the lines that have a secret.
 fn count_secrets(lines: &[&TextLine<'_>]) -> usize {
     lines.iter().filter_map(|line| line.secret).count()
 }

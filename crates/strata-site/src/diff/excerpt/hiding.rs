@@ -22,7 +22,8 @@ impl Excerpt {
             hide_selected(&mut hunk.after, &is_secret);
             let hidden_lost = hide_selected(&mut hunk.lost, &is_secret);
             let hidden_gained = hide_selected(&mut hunk.gained, &is_secret);
-            // The other side of a hidden line is often nearly the same, or is the secret that it replaces.
+            // The other side of a hidden line is often nearly the same, or is the secret that it replaces. So hide the side with fewer
+            // hidden lines too. Only sides of equal length count as such a replacement, line for line.
             match hidden_lost.cmp(&hidden_gained) {
                 Ordering::Less if hunk.lost.len() == hunk.gained.len() => hide_all(&mut hunk.lost),
                 Ordering::Greater if hunk.lost.len() == hunk.gained.len() => {
@@ -61,7 +62,6 @@ impl Excerpt {
     }
 }
 
-/// Hides the lines that `is_secret` selects, and counts them.
 fn hide_selected(lines: &mut [String], is_secret: impl Fn(&str) -> bool) -> usize {
     let mut count = 0;
     for line in lines.iter_mut().filter(|line| is_secret(line)) {

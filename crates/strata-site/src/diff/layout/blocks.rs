@@ -97,7 +97,7 @@ impl TreeBuilder<'_> {
         let inputs_node = self.take_inputs_of_new_stack(&mut items, &first_section.hosts);
         let mut nodes = self.change_nodes(items, &first_section.hosts);
         sort_and_rank(&mut nodes);
-        // In a stack, what is destroyed matters more than any variable.
+        // For other sites, the keys go first. In a stack, what is destroyed matters more than any variable.
         if self.options.compared == Compared::Sites {
             put_keys_first(&mut nodes);
         }
@@ -289,7 +289,7 @@ impl TreeBuilder<'_> {
         let locations = change.new_locations.iter().chain(&change.old_locations);
         let location_files = locations.map(|location| &location.file);
         for file in change.templates.iter().chain(location_files) {
-            // A location starts at the working directory, but a changed file at the top of the repository.
+            // A location starts at the working directory, but a changed file at the top of the repository. So compare their ends.
             let path_end = file.trim_start_matches("../");
             if self.diff.changed_files.iter().any(|changed| changed.ends_with(path_end)) {
                 return Some(file.clone());

@@ -45,9 +45,8 @@ pub(super) fn cut_to_fit(trees: &mut Vec<Tree>, max_lines: usize, host_noun: &st
     is_cut
 }
 
-/// Sets the round of every node.
 fn assign_rounds(trees: &mut [Tree]) {
-    // The first node is the main answer. A cause makes it essential.
+    // The first node is the main answer. Give it a cause, which makes it essential.
     if let Some(tree) = trees.first_mut()
         && let Some(first) = tree.nodes.first_mut()
         && first.cause.is_none()
@@ -89,7 +88,6 @@ fn mark_essential(node: &mut Node, seen_causes: &mut HashSet<String>) {
     }
 }
 
-/// Computes the round of a node and of its descendants.
 fn set_round(node: &mut Node, parent_round: usize) {
     // A name alone says little, so its first detail comes in the same round.
     let is_detail = matches!(node.kind, NodeKind::Attribute | NodeKind::Text | NodeKind::Aside);
@@ -111,7 +109,7 @@ fn last_round_that_fits(trees: &[Tree], max_lines: usize) -> usize {
     if total_height(trees, ALL_ROUNDS) <= max_lines {
         return ALL_ROUNDS;
     }
-    // A cut is worth it only if it saves a good part. Many removals must still leave room for the rest.
+    // A cut is worth it only if it saves a good part, so aim at three fifths. Leave a fifth beyond round 0, however long that is.
     let target = (max_lines * 3 / 5).max(total_height(trees, 0) + max_lines / 5);
     let limit = target.max(max_lines);
 

@@ -120,7 +120,7 @@ impl LayoutOptions<'_> {
             return detail;
         }
         if let Some(ResourceFate::Purged(directory)) = &edit.fate {
-            // The edit is that of a `path`, or of a file in a `source`.
+            // The fate is on the edit of a `path`, which has both paths to name, or on that of a file in a `source`.
             let start = match (edit.old.value().and_then(Value::as_str), edit.new.value()) {
                 (Some(old), Some(new)) => {
                     format!("{}; {old} is ", new.as_str().unwrap_or_default())

@@ -62,7 +62,7 @@ impl LineWriter {
             self.make_room(word_width.max(leading_command_width(rest)));
             rest = &rest[word.len()..];
 
-            // An address may be longer than a line.
+            // A word such as an address may be longer than a line, and then loses its middle. A command stays whole.
             let is_too_long = word_width > self.room() && !word.contains('`');
             let fitted = if is_too_long { &without_middle(word, self.room()) } else { word };
             self.push(style.clone().on(fitted));

@@ -123,7 +123,7 @@ fn find_redundant(rows: &[TextRow]) -> Vec<bool> {
             let opposite_sign = if sign == Sign::Removed { Sign::Added } else { Sign::Removed };
             let is_repeated = earlier_rows.contains(&(sign, text));
             let is_moved = all_rows.contains(&(opposite_sign, text));
-            // Two lines with a secret look the same, whatever has changed in them.
+            // Two lines with a secret look the same, whatever has changed in them. So such a line is never redundant.
             let is_comparable = row.is_visible_change() && !text.contains(SENSITIVE);
             is_redundant.push(is_comparable && (is_repeated || is_moved));
         }

@@ -28,7 +28,7 @@ pub(super) fn fold_alike(resources: Vec<Node>, columns: usize) -> Vec<Node> {
 fn module_and_type(node: &Node) -> String {
     let address = node.first_subject();
     let type_name = type_of(address);
-    // The addresses of Terraform have no title, and tags or the like change alike in many types.
+    // Terraform's types may fold together: its addresses have no title, and tags or the like change alike in many types.
     let is_terraform_type = !type_name.starts_with(char::is_uppercase);
     let may_mix_types =
         is_terraform_type && !node.children.is_empty() && node.weight > Weight::Removal;
@@ -62,7 +62,7 @@ fn fold_into_one(mut alike: Vec<Node>, columns: usize) -> Node {
     let names: Vec<_> = alike.iter().map(|node| node.name.as_str()).collect();
     let mut name = join_names(&names, usize::MAX);
     if names.len() > MAX_NAMED || length(&name) > columns * 5 / 2 {
-        // Attributes can go below the name, but other words belong after it.
+        // Attributes can go below the name, so it may take most of the line. Other words must still fit after it.
         let has_attributes = !alike[0].children.is_empty();
         let room = if has_attributes { columns * 7 / 8 } else { columns * 2 / 3 };
         name = join_names(&names, room);

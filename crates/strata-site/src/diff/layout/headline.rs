@@ -22,7 +22,7 @@ const FIRST_SCREEN: usize = 16;
 pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
     let mut clauses = Vec::new();
     if let Some(names) = options.pair {
-        // Two hosts only differ in an error, but two versions of one module are a change.
+        // Between two hosts, an error is just a difference. Between two versions of one module, it is a new error.
         if !options.are_peers {
             clauses.extend(new_errors_of_pair(diff));
         }
@@ -109,7 +109,7 @@ fn new_errors_of_pair(diff: &Diff) -> Option<String> {
 
 /// Lists the hosts that change, unless the headline or the headings on the first screen say who they are.
 pub(super) fn hosts_to_list(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
-    // Below a line that starts with a failure, they would read as the hosts that fail.
+    // Below a headline that starts with a failure, the listed hosts would read as the ones that fail.
     if failing_hosts(diff).is_some() {
         return Vec::new();
     }

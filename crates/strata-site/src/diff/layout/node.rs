@@ -206,7 +206,6 @@ impl Detail {
         Self::wrapped_list(start, items, 1)
     }
 
-    /// Makes a list that takes up to `max_lines` lines.
     pub(super) fn wrapped_list(start: &str, items: Vec<String>, max_lines: usize) -> Self {
         Self::List(ItemList { start: start.to_owned(), items, end: String::new(), max_lines })
     }

@@ -56,7 +56,7 @@ fn differing_facts(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
     let mut nodes = Vec::new();
     for variable in fleet.variables() {
         let values = hosts.map(|host| fleet.variable(host, variable));
-        // The headline already has the names of the hosts.
+        // Skip the fact that is the host's name, because the headline already has the names.
         if values.old == values.new || is_host_name(values.old.as_ref(), first_host_name) {
             continue;
         }

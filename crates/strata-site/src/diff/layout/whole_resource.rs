@@ -61,7 +61,7 @@ impl LayoutOptions<'_> {
     /// Lists the attributes of a new resource, after a word for anything that its sign does not say.
     fn new_resource_detail(&self, edit: &Edit) -> Detail {
         let mut items = Vec::new();
-        // The only fate that is left for a new resource is an import.
+        // The caller has handled all other fates, so a fate here is an import.
         if edit.fate.is_some() {
             items.push("imported".to_owned());
         } else if edit.doubt.is_some() {

@@ -17,7 +17,7 @@ pub enum Certainty {
 impl Ledger<'_> {
     /// Sets the numbers of hosts that change and that may change, and the certainty of each host.
     pub(super) fn count_hosts(&self, diff: &mut Diff) {
-        // The two numbers count every change of a resource, even an inert one.
+        // `changed` and `may_change` count every change of a resource, even an inert one.
         let certainties = self.certainties(diff, |_| Effect::Direct);
         for (host, certainty) in self.hosts.iter().zip(certainties) {
             if host.is_guessed() || certainty == Some(Certainty::MayChange) {
@@ -51,7 +51,7 @@ impl Ledger<'_> {
                     Some(HostEvidence::Values | HostEvidence::Unreached) => {
                         raise(&mut certainties, host, certainty);
                     }
-                    // A key changes, and nothing shows what the host makes of it.
+                    // A key changes, and nothing shows its effect on the host.
                     None | Some(HostEvidence::UnknownEffect) => {
                         raise(&mut certainties, host, Certainty::MayChange);
                     }

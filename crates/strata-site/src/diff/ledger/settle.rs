@@ -20,7 +20,7 @@ impl Ledger<'_> {
         }
         let have_facts_changed = self.paths.values().any(|entry| entry.gaps.contains(&Gap::FACTS));
         if have_facts_changed {
-            // Both sides were compiled with the same facts, so a catalog may not be the one that its host gets.
+            // Both sides were compiled with the same facts, so a catalog may not be the real one, and cannot prove a key idle.
             self.forget_idle_keys();
         }
         for (key, hosts) in &mut found.possible {
@@ -133,7 +133,7 @@ impl Ledger<'_> {
             let assumptions = assume(group, |host| &self.hosts[host as usize].catalog_assumptions);
             diff.assumptions.extend(assumptions);
         }
-        // The absence of changes rests on assumptions too.
+        // If no change has assumptions, report those of all hosts: the absence of changes rests on them too.
         if diff.assumptions.is_empty() {
             for host in &self.hosts {
                 let assumptions = host.key_assumptions.union(&host.catalog_assumptions);

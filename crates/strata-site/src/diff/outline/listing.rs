@@ -67,11 +67,11 @@ impl<'d> Listing<'d> {
         if repeats_its_cause(change) || edit.role == Role::Repeated {
             return Cow::Borrowed(&[]);
         }
-        // A host with no other change keeps an idle one, which explains why the diff is not empty.
+        // Drop an idle change for the hosts that have others. The remaining hosts keep it, to explain why the diff is not empty.
         if is_idle(change) {
             hosts.to_mut().retain(|&host| !self.is_affected(host));
         }
-        // A sample such as `site=north` adds nothing to the typical hosts that show what the key does.
+        // Keep only the typical hosts that show what the key does. A sample such as `site=north` adds nothing to them.
         if self.diff.has_typical_hosts && self.causing_keys.contains(edit.key.as_str()) {
             hosts.to_mut().retain(|&host| self.is_affected(host));
         }

@@ -126,7 +126,7 @@ impl<'d> SectionBuilder<'d> {
             return Vec::new();
         }
         if self.listing.is_input_of_new_stacks(&hosts, change) {
-            // Grouped by equal values, the inputs of one stack would be all over the diff.
+            // Give each stack its own section. Grouped by equal values, its inputs would be all over the diff.
             let alone =
                 |&host| SectionId { outlook: Outlook::Changes, hosts: Cow::Owned(vec![host]) };
             return hosts.iter().map(alone).collect();
@@ -144,7 +144,7 @@ impl<'d> SectionBuilder<'d> {
     /// Whether a change is shown with the outlook of each host, instead of its own.
     fn takes_outlook_of_host(&self, change: &Change) -> bool {
         match own_outlook(change) {
-            // A key or a class parameter does nothing by itself.
+            // A key or a class parameter does nothing by itself, so the rest of the host decides.
             Outlook::Changes => {
                 let is_input_of_catalog = self.diff.has_catalogs && !change.edit.is_of_resource;
                 is_input_of_catalog || change.effect != Effect::Direct
@@ -175,7 +175,7 @@ impl<'d> SectionBuilder<'d> {
     fn add_causes(&mut self) {
         let groups_by_host = groups_by_host(self.diff);
         for Section { hosts, entries, .. } in self.sections.values_mut() {
-            // A group with all hosts of the section has the first one, so the others need no look.
+            // A group that has all hosts of the section has the first one too, so only that host's groups need a look.
             for &position in &groups_by_host[hosts[0] as usize] {
                 let group = &self.diff.groups[position];
                 if !hosts.iter().all(|&host| group.has_host(host)) {

@@ -89,7 +89,7 @@ impl Section<'_> {
             item.change.edit.is_of_input() || item.change.edit.key.starts_with("local.")
         });
         match self.entries.iter().map(Entry::weight).min() {
-            // A value of many stacks explains the resources of a few.
+            // A value of many stacks explains the resources of a few, so it must not sort after them.
             Some(Weight::Key) if has_value_of_stack => Weight::Change,
             Some(Weight::Unmanaged | Weight::Addition | Weight::Doubt | Weight::AbsentAddition) => {
                 Weight::Change

@@ -163,7 +163,7 @@ impl<'f> LayerComparison<'f> {
             if values.old.get(key.root()) != values.new.get(key.root()) {
                 let OldAndNew { old, new } = self.states_to_show(host, &key, is_secret);
                 edits = Edit::between_at(name, paths, &old, &new);
-                // A framework may read different values alike, and then nothing changes for it.
+                // A framework may read different values alike. Drop such edits, because nothing changes for it.
                 let rules = self.fleets.new.rules_of(self.hosts(host).new);
                 if let Some(are_alike) = rules.reads_alike {
                     edits.retain(|edit| match (edit.old.value(), edit.new.value()) {

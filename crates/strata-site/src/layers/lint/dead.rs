@@ -30,7 +30,7 @@ pub(super) fn check(fleet: &LayeredFleet) -> Vec<Diagnostic> {
     let mut found: Vec<_> =
         parallel::map(&keys, |key| of_key(fleet, key, &hosts)).into_iter().flatten().collect();
 
-    // A section that has lost its last key no longer matches, and then the next one applies.
+    // A section without keys no longer matches, and the next one applies. So report none if all are dead, except in `data`, layer 0.
     if fleet.table.rules.needs_a_key_in_each_layer {
         let mut counts: HashMap<LayerId, usize> = HashMap::new();
         for (layer, _) in &found {
@@ -47,7 +47,7 @@ pub(super) fn check(fleet: &LayeredFleet) -> Vec<Diagnostic> {
 fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId, Diagnostic)> {
     let name = key.name.root();
     let mut chains = HashSet::new();
-    // A host that fails may need any of its layers, and a document does not even say which those are.
+    // A host that fails may need any of its layers. A document does not even say which those are, so then nothing is dead.
     let mut needed = HashSet::new();
     for host in hosts {
         let chain = fleet.chain(*host, name);
@@ -85,7 +85,7 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
         let Some(entry) = own.values.entry(name) else { continue };
         let effects = chains.iter().map(|chain| trials.effect(layer, &entry.value, chain));
         let Some(Verdict { rule, mut others }) = Verdict::of(effects) else { continue };
-        // Addresses depend on the order in which threads have read the files.
+        // Sort by location, because addresses depend on the order in which threads have read the files.
         others.sort_by_cached_key(|other| fleet.place(*other));
         others.dedup();
         if rule == Rule::Redundant {

@@ -51,7 +51,7 @@ impl LayeredFleet {
                 report.notices.push_once(notice);
             }
             for (finding, hosts) in messages.findings {
-                // Each host reads its own copy of a child manifest, so equal locations have different spans.
+                // Each host reads its own copy of a child manifest, so equal locations have different spans. Compare them as text.
                 let identity = (self.sources.describe(location(&finding)), finding.message.clone());
                 all.entry(identity).or_insert((finding, Vec::new())).1.extend(hosts);
             }

@@ -37,7 +37,7 @@ pub struct LintedSite<'a> {
     pub files: &'a dyn Files,
     /// The user's own files that all rules have seen. Only their comments can count as unused.
     ///
-    /// A file has an outline here if its name does not say how to read it.
+    /// The outline locates a file's keys and comments. With `None`, the file's extension decides how to read it.
     pub checked: Vec<(Arc<SourceFile>, Option<Outline>)>,
     /// Whether the run has all that a rule needs to judge a root key. If facts, modules or data are missing, a
     /// comment that silences nothing here may be needed on another machine.
@@ -138,7 +138,7 @@ impl Filter<'_> {
         matches(&files.identity(name), &real_base)
     }
 
-    /// Whether an edit removes a line with an `allow` comment, which would then apply to another key.
+    /// Whether an edit deletes a line that an `allow` comment applies to. The comment would then apply to the next key.
     fn protects(&self, edit: &Edit) -> bool {
         let Some((file, at)) = self.site.sources.resolve(edit.span) else { return false };
         let Some(Some(comments)) = self.files.get(file.name()) else { return false };

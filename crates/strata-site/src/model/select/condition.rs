@@ -46,7 +46,7 @@ impl Condition {
             return Err(not_a_condition(Stage::Type, text.len()));
         }
         let mut fact_paths = program.paths_into(Key::new("facts"));
-        // `$env` is a map of all variables.
+        // `$env` is a map of all variables, so the condition may read any fact.
         if text.contains("$env") {
             fact_paths.push(Vec::new());
         }

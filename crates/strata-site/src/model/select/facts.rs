@@ -60,7 +60,7 @@ pub fn fact_names(hosts: &[Facts], path: &[&str]) -> BTreeSet<&'static str> {
     let path: Vec<_> = path.iter().map(|name| Key::new(name)).collect();
     let mut names = BTreeSet::new();
     for host in spread(hosts) {
-        // A sample knows only some of its facts.
+        // A sample knows only some of its facts, so `along` may fail. Then fall back to the values that it has.
         let facts = host.along(std::slice::from_ref(&path)).unwrap_or_else(|_| host.values.clone());
         let Some(map) = map_at(&facts, &path) else { continue };
         names.extend(map.iter().filter_map(|entry| entry.key.as_str()));

@@ -296,7 +296,7 @@ fn after_last_colon(name: &str) -> Option<&str> {
 }
 
 fn compile_glob(name: &str) -> Result<GlobSet, Diagnostics> {
-    // Unlike a set, a single matcher panics if its braces are nested too deeply.
+    // Use a set even for one glob: unlike a set, a single matcher panics if its braces are nested too deeply.
     Glob::new(name).and_then(|glob| GlobSet::new([glob])).map_err(|error| {
         let message = format!("`{name}` is not a valid glob: {}", error.kind());
         Diagnostic::error(CODE, message).hint("use `*` for any characters").into()

@@ -51,7 +51,7 @@ impl<'f> Doubts<'f> {
     }
 
     pub(super) fn layout(&self, layer: LayerId) -> Option<&Layout> {
-        // The sections of a document share one text.
+        // The sections of a document share one text, so they all use the layout of the first.
         let layers = &self.fleet.table.layers;
         let first = self.fleet.by_file[&layers[layer].file][0];
         let read = || {
@@ -117,7 +117,7 @@ impl<'f> Doubts<'f> {
         let own_level = layers[entry.layer].level;
         let mut has_common_value = false;
         for &id in &self.by_level {
-            // All sections of a document have level 0, because any entry of its order may name them.
+            // All sections of a document have level 0, because any entry of its order may name them. So level 0 is always searched.
             if layers[id].level >= own_level.max(1) {
                 break;
             }
