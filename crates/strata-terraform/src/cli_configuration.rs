@@ -54,8 +54,10 @@ impl CliConfiguration {
                     }
                 }
                 "host" => {
-                    if let Some(address) = address_of_modules(&block.body, file) {
-                        self.addresses.insert(comparable_host(&label.value), address);
+                    if let Some(services) = attribute(&block.body, "services", file)
+                        && let Some(address) = services.member("modules.v1").and_then(Value::as_str)
+                    {
+                        self.addresses.insert(comparable_host(&label.value), address.to_owned());
                     }
                 }
                 _ => {
@@ -67,11 +69,6 @@ impl CliConfiguration {
             }
         }
     }
-}
-
-fn address_of_modules(host: &Body<'_>, file: &Arc<SourceFile>) -> Option<String> {
-    let services = attribute(host, "services", file)?;
-    Some(services.member("modules.v1")?.as_str()?.to_owned())
 }
 
 fn attribute(body: &Body<'_>, name: &'static str, file: &Arc<SourceFile>) -> Option<Value> {

@@ -13,7 +13,6 @@ use crate::early::{self, Variables};
 use crate::inputs::{Assignments, Setting, WorkspaceChoice};
 use crate::limits::MAX_MODULES;
 use crate::links::part_of;
-use crate::parsed::ModuleKey;
 use crate::state::{Kind, Node};
 use crate::terragrunt::Handover;
 use crate::traces::{Trace, Traces};
@@ -247,11 +246,12 @@ impl Loader<'_> {
     fn read(&self, directory: &str) -> Declared {
         let Self { host, base, inputs, workspace, sources, .. } = self;
         let full = if directory == "." { (*base).to_owned() } else { path::join(base, directory) };
-        let key = match &inputs.overlay {
-            Some(overlay) => overlay.key_of(&full),
-            None => ModuleKey::of_directory(&full),
+        let (declarations, errors) = match &inputs.overlay {
+            Some(overlay) => {
+                inputs.parsed.get_by_key(&overlay.key_of(&full), host.files(), &full, sources)
+            }
+            None => inputs.parsed.get(host.files(), &full, sources),
         };
-        let (declarations, errors) = inputs.parsed.get_by_key(&key, host.files(), &full, sources);
         let mut start = host.working_directory();
         if inputs.starts_in_root {
             start = path::join(&start, base);

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
 use strata_eval::static_analysis::{self as read, StepKind};
 use strata_eval::{Program, Scope};
-use strata_syntax::{Tree, ast, schema};
+use strata_syntax::{Parsed, Tree, ast, schema};
 use strata_value::{Key, Step, Value};
 
 use crate::digest;
@@ -88,11 +88,21 @@ impl Expression {
         }
     }
 
+    pub(crate) fn of_native(syntax: ast::Expression<'_>, file: &SourceFile) -> Self {
+        Self::new(schema::Expression::Native(syntax), file)
+    }
+
+    /// Compiles code that is in no file. Returns `None` if the syntax is invalid.
+    pub(crate) fn parse(code: &str) -> Option<Self> {
+        let parsed = Parsed::expression(SourceFile::new("", format!("({code}\n)")));
+        parsed.errors().is_empty().then(|| Self::of_tree(&parsed, parsed.file()))
+    }
+
     /// Compiles a tree from `parse_expression` or `parse_template` that has no errors.
     pub fn of_tree(tree: &Tree, file: &SourceFile) -> Self {
         let mut nodes = std::iter::once(tree.root()).chain(tree.root().expressions());
         if let Some(expression) = nodes.find_map(ast::Expression::cast) {
-            Self::new(schema::Expression::Native(expression), file)
+            Self::of_native(expression, file)
         } else {
             let (references, namespaced, whole, source) = Default::default();
             let (program, span) = (Program::of_tree(tree, file), file.span(0..0));
@@ -125,7 +135,8 @@ impl Expression {
     /// Evaluates it with the variables and functions of `scope` alone.
     pub fn evaluate(&self, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
         let namespaced = namespaced(&self.namespaced, scope);
-        self.program.evaluate(&scope.child().with_functions(&namespaced)).map_err(all)
+        let scope = scope.child().with_functions(&namespaced);
+        self.program.evaluate(&scope).map_err(Diagnostics::from_iter)
     }
 
     /// Returns the references that the value at `path` comes from. If one is that value, or contains
@@ -263,8 +274,4 @@ fn step(kind: &StepKind) -> Option<Step> {
         },
         _ => None,
     }
-}
-
-pub(crate) fn all(errors: Vec<strata_diagnostics::Diagnostic>) -> Diagnostics {
-    errors.into_iter().collect()
 }

@@ -33,13 +33,35 @@ pub(crate) struct Overlay {
 /// `Inputs` has promised this. The files are only read, and each change to the rest is one insertion.
 impl std::panic::RefUnwindSafe for Overlay {}
 
+/// The files of a fetched package.
 #[derive(Clone)]
-struct Mount {
-    files: Arc<dyn Files>,
+pub(crate) struct Mount {
+    pub files: Arc<dyn Files>,
     /// What messages call it.
-    name: String,
+    pub name: String,
     /// Tells it from all other packages.
-    id: u64,
+    pub id: u64,
+}
+
+impl Mount {
+    /// Finds the package of `call`, and the directory in it, which `has_code` must accept. Notes the
+    /// version in `call`.
+    pub(crate) fn find(
+        fetched: &dyn FetchedPackages,
+        call: &mut RemoteCall,
+        has_code: impl Fn(&dyn Files, &str) -> bool,
+    ) -> Option<(Self, String)> {
+        let RemoteSource { package, directory } = &call.source;
+        let FetchedPackage { files, directory: top, version, is_pinned } = fetched.find(package)?;
+        let directory = path::join(&top, directory);
+        if directory.starts_with("..") || !has_code(&*files, &directory) {
+            return None;
+        }
+        let name = format!("{}@{version}", package.short_name());
+        let mount = Self { id: digest::of((package, &version)), files, name };
+        call.read = Some((version, is_pinned));
+        Some((mount, directory))
+    }
 }
 
 impl Overlay {
@@ -64,18 +86,9 @@ impl Overlay {
 
     /// Shows the package of a call at `root/place`, if there is a copy. Returns the module's directory from `root`.
     pub(crate) fn mount(&self, root: &str, call: &mut RemoteCall) -> Option<String> {
-        let RemoteSource { package, directory } = &call.source;
-        let FetchedPackage { files, directory: top, version, is_pinned } =
-            self.fetched.as_ref()?.find(package)?;
-        let module = path::join(&top, directory);
-        if module.starts_with("..") || !has_module(&*files, &module) {
-            return None;
-        }
-        let name = format!("{}@{version}", package.short_name());
-        let mount = Mount { id: digest::of((package, &version)), files, name };
+        let (mount, module) = Mount::find(self.fetched.as_deref()?, call, has_module)?;
         let place = path::join(&self.start, &path::join(root, &call.place));
         self.mounts.lock().unwrap_or_else(PoisonError::into_inner).insert(place, mount);
-        call.read = Some((version, is_pinned));
         Some(path::join(&call.place, &module))
     }
 

@@ -21,12 +21,6 @@ pub(crate) struct ModuleKey {
     pub generated: Option<u64>,
 }
 
-impl ModuleKey {
-    pub(crate) fn of_directory(directory: &str) -> Self {
-        Self { written: directory.to_owned(), generated: None }
-    }
-}
-
 /// The modules that have the same written files.
 #[derive(Debug, Default)]
 struct Slot {
@@ -105,7 +99,8 @@ impl ParsedModules {
     }
 
     pub(crate) fn get(&self, files: &dyn Files, directory: &str, sources: &SourceMap) -> Parsed {
-        self.get_by_key(&ModuleKey::of_directory(directory), files, directory, sources)
+        let key = ModuleKey { written: directory.to_owned(), generated: None };
+        self.get_by_key(&key, files, directory, sources)
     }
 
     pub(crate) fn get_by_key(

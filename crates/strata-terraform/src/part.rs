@@ -118,7 +118,7 @@ impl Shape {
     }
 
     fn of_choice(choice: ast::Conditional<'_>, file: &SourceFile) -> Option<Self> {
-        let condition = Expression::new(schema::Expression::Native(choice.condition()?), file);
+        let condition = Expression::of_native(choice.condition()?, file);
         let results = [choice.if_true()?, choice.if_false()?];
         let results = results.map(|it| Part::of(schema::Expression::Native(it), file));
         Some(Self::Choice { condition: Box::new(condition), results: Box::new(results) })

@@ -7,7 +7,7 @@ use strata_syntax::schema::{self, Body, Schema};
 use strata_value::{ConvertError, Marks, Type, Value, convert};
 
 use crate::declarations::diagnostics;
-use crate::expression::{all, with_origins};
+use crate::expression::with_origins;
 use crate::type_layout::TypeLayout;
 use crate::{Expression, digest, secrets};
 
@@ -83,11 +83,8 @@ impl Variable {
         }
         let is_set =
             convert(&value, &Type::Bool).ok().and_then(|it| it.as_bool()).ok_or_else(|| {
-                Diagnostic::error(
-                    "module-declaration",
-                    format!("`{name}` must be `true` or `false`"),
-                )
-                .at(span, "")
+                let message = format!("`{name}` must be `true` or `false`");
+                Diagnostic::error("module-declaration", message).at(span, "")
             })?;
         match secrets::mark_of_flag(name) {
             Some(mark) if is_set => self.marks |= mark,
@@ -166,7 +163,10 @@ pub(crate) fn read_type(
     let ty = match static_analysis::keyword(expression).as_deref() {
         Some("list") => Type::List(Type::Dynamic.into()),
         Some("map") => Type::Map(Type::Dynamic.into()),
-        _ => return type_expression::read(expression, Mode::Defaults, file).map_err(all),
+        _ => {
+            return type_expression::read(expression, Mode::Defaults, file)
+                .map_err(Diagnostics::from_iter);
+        }
     };
     Ok(TypeExpression { ty, defaults: None })
 }
@@ -178,7 +178,7 @@ pub(crate) fn constant(
 ) -> Result<Assigned, Diagnostics> {
     let mut compiler = Compiler::new(file).without_templates();
     let root = compiler.add(expression);
-    let value = compiler.finish(root).evaluate(&Scope::new()).map_err(all)?;
+    let value = compiler.finish(root).evaluate(&Scope::new()).map_err(Diagnostics::from_iter)?;
     let value = with_origins(&value, expression, file);
     Ok(Assigned { value, span: file.span(expression.range()) })
 }

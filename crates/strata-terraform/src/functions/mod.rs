@@ -10,9 +10,8 @@ mod template;
 
 use std::sync::{Arc, LazyLock, Mutex, Weak};
 
-use strata_diagnostics::{SourceFile, SourceMap};
+use strata_diagnostics::SourceMap;
 use strata_eval::{Accepts, Custom, Function, FunctionError, Functions, OwnedParameter, Scope};
-use strata_syntax::Parsed;
 use strata_value::{Key, Map, Type, Value};
 
 use crate::{Expression, Host};
@@ -112,10 +111,8 @@ fn text(arguments: &[Value], at: usize) -> &str {
 
 /// Writes a value as `jsonencode` does. The result is unknown if that fails.
 pub(crate) fn json_text(value: &Value) -> Value {
-    static CALL: LazyLock<Expression> = LazyLock::new(|| {
-        let parsed = Parsed::expression(SourceFile::new("", "jsonencode(value)"));
-        Expression::of_tree(&parsed, parsed.file())
-    });
+    static CALL: LazyLock<Expression> =
+        LazyLock::new(|| Expression::parse("jsonencode(value)").expect("valid code"));
     let scope = Scope::new().with_functions(strata_eval::functions::terraform());
     let scope = scope.with_variables(Map::from_iter([(Key::new("value"), value.clone())]));
     CALL.evaluate(&scope).unwrap_or_else(|_| Value::dynamic())
@@ -123,10 +120,8 @@ pub(crate) fn json_text(value: &Value) -> Value {
 
 /// Reads a file through the function `file` of a scope, which knows where functions may look.
 pub(crate) fn text_of_file(scope: &Scope<'_>, path: &str) -> Option<Value> {
-    static CALL: LazyLock<Expression> = LazyLock::new(|| {
-        let parsed = Parsed::expression(SourceFile::new("", "file(path)"));
-        Expression::of_tree(&parsed, parsed.file())
-    });
+    static CALL: LazyLock<Expression> =
+        LazyLock::new(|| Expression::parse("file(path)").expect("valid code"));
     CALL.evaluate(&scope.isolated(Map::from_iter([(Key::new("path"), Value::text(path))]))).ok()
 }
 

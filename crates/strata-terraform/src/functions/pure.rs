@@ -9,13 +9,12 @@ use strata_diagnostics::SourceMap;
 use strata_edit::convert::{map_to_body, value_to_expression};
 use strata_eval::type_expression::type_string;
 use strata_eval::{Body, Builtin, FunctionError, Parameter, ParameterType};
-use strata_value::{Key, Kind, Map, Seq, Type, Value};
+use strata_value::{Kind, Map, Seq, Type, Value};
 
 use super::text;
 use crate::EPHEMERAL;
-use crate::declarations::with_body;
 use crate::limits::MAX_UNZIPPED;
-use crate::variable::constant;
+use crate::variable_files::values_in;
 
 const TEXT: &[Parameter<'static>] = &[Parameter::new("str", ParameterType::String, "The string.")];
 const KNOWN: Parameter<'static> =
@@ -151,13 +150,6 @@ fn encoded<E: ToString>(
 
 fn decode_variables(arguments: &[Value]) -> Result<Value, FunctionError> {
     let file = SourceMap::default().add("variables", text(arguments, 0).into());
-    let read = with_body(&file, |body| {
-        let (attributes, errors) = body.just_attributes();
-        let entries = attributes
-            .iter()
-            .map(|it| Some((Key::new(&it.name), constant(it.expression?, &file).ok()?.value)));
-        entries.collect::<Option<Map>>().filter(|_| errors.is_empty())
-    });
-    let object = read.ok().flatten().map(Value::object);
+    let object = values_in(&file).ok().flatten().map(Value::object);
     object.ok_or_else(|| FunctionError::argument(0, "it is not valid as a `.tfvars` file"))
 }

@@ -4,8 +4,9 @@
 //! is a near miss of a known one. Otherwise its code counts as a whole, and a change to it is a doubt.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, is_near_miss};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, is_near_miss};
 use strata_eval::static_analysis::keyword;
 use strata_syntax::schema::{Block, Body, Schema};
 use strata_syntax::{ast, is_identifier};
@@ -116,22 +117,18 @@ pub(crate) fn of_call(
         let is_own = matches!(&*name, "source" | "ignore_nested_deprecations")
             || name == "version" && is_installed;
         if !is_own && !child.variables.contains_key(&name) {
-            let error = Diagnostic::error(
-                "module-undeclared",
-                format!("the module has no variable `{name}`"),
-            )
-            .at(expression.span, "")
-            .hint("remove the argument, or declare the variable");
+            let message = format!("the module has no variable `{name}`");
+            let error = Diagnostic::error("module-undeclared", message)
+                .at(expression.span, "")
+                .hint("remove the argument, or declare the variable");
             all.push((name, error.into()));
         }
     }
     for block in &call.body.blocks {
-        let error = Diagnostic::error(
-            "module-declaration",
-            format!("a call takes no block `{}`", block.name),
-        )
-        .at(call.span, "")
-        .hint(format!("write `{} = {{ … }}`", block.name));
+        let message = format!("a call takes no block `{}`", block.name);
+        let error = Diagnostic::error("module-declaration", message)
+            .at(call.span, "")
+            .hint(format!("write `{} = {{ … }}`", block.name));
         all.push((block.name.to_string(), error.into()));
     }
     all
@@ -152,43 +149,34 @@ impl<'f> Check<'f> {
 
     fn top_level(&mut self, body: &Body<'_>) {
         for attribute in body.native().into_iter().flat_map(ast::Body::attributes) {
-            self.refuse(
-                self.file.span(attribute.name_range()),
-                attribute.name(),
-                "is outside any block",
-            );
+            self.refuse(&attribute.name_range(), attribute.name(), "is outside any block");
         }
         for member in members(body) {
             if !TOP_LEVEL.contains(&&*member.name)
                 && let Some(known) = TOP_LEVEL.iter().find(|it| is_near_miss(&member.name, it))
             {
-                let span =
-                    self.file.span(member.range.start..member.range.start + member.name.len());
-                self.refuse(span, &member.name, &format!("is a misspelling of `{known}`"));
+                let name = member.range.start..member.range.start + member.name.len();
+                self.refuse(&name, &member.name, &format!("is a misspelling of `{known}`"));
             }
             if self.overrides && matches!(&*member.name, "moved" | "import" | "removed" | "check") {
-                self.refuse(
-                    self.file.span(member.range),
-                    &member.name,
-                    "is not allowed in an override file",
-                );
+                self.refuse(&member.range, &member.name, "is not allowed in an override file");
             }
         }
     }
 
     fn header(&mut self, block: &Block<'_>, address: &str, is_first: bool) {
-        let span = self.file.span(block.def_range.clone());
+        let range = &block.def_range;
         if !is_first && !self.overrides {
-            self.refuse(span, address, "is declared twice");
+            self.refuse(range, address, "is declared twice");
         }
         // A provider needs no block of its own.
         if is_first && self.overrides && block.block_type != "provider" {
-            self.refuse(span, address, "overrides nothing");
+            self.refuse(range, address, "overrides nothing");
         }
         for label in &block.labels {
             let is_reserved = block.block_type == "variable" && RESERVED.contains(&&*label.value);
             if is_reserved || !is_identifier(&label.value) {
-                self.refuse(span, &label.value, "is not a valid name");
+                self.refuse(range, &label.value, "is not a valid name");
             }
         }
     }
@@ -226,7 +214,7 @@ impl<'f> Check<'f> {
         if self.overrides {
             for inner in &content.blocks {
                 self.refuse(
-                    self.file.span(inner.def_range.clone()),
+                    &inner.def_range,
                     &inner.block_type,
                     "is not allowed in an override file",
                 );
@@ -246,11 +234,11 @@ impl<'f> Check<'f> {
             let written = attribute.expression.and_then(|it| constant(it, self.file).ok());
             let text = written.as_ref().and_then(|it| it.value.as_str());
             if attribute.name == "deprecated" && text.is_some_and(|it| it.trim().is_empty()) {
-                self.refuse(self.file.span(attribute.range), "deprecated", "must not be empty");
+                self.refuse(&attribute.range, "deprecated", "must not be empty");
             } else if written
                 .is_none_or(|it| it.value.is_null() || convert(&it.value, &ty).is_err())
             {
-                self.refuse(self.file.span(attribute.range), &attribute.name, problem);
+                self.refuse(&attribute.range, &attribute.name, problem);
             }
         }
     }
@@ -263,11 +251,7 @@ impl<'f> Check<'f> {
         }
         let has = |name: &str| attributes.iter().any(|it| it.name == name);
         if has("count") && has("for_each") {
-            self.refuse(
-                self.file.span(block.def_range.clone()),
-                "count",
-                "cannot be used with `for_each`",
-            );
+            self.refuse(&block.def_range, "count", "cannot be used with `for_each`");
         }
         self.nested_blocks(&block.body, &UNEVALUATED);
     }
@@ -275,35 +259,35 @@ impl<'f> Check<'f> {
     /// The parser's limit on nesting bounds the recursion.
     fn nested_blocks(&mut self, body: &Body<'_>, skipped: &[&str]) {
         for block in body.native().into_iter().flat_map(ast::Body::blocks) {
-            let span = self.file.span(block.def_range());
+            let range = &block.def_range();
             let inner = Body::of_block(block);
             match (block.block_type(), block.labels().count()) {
                 (name, _) if skipped.contains(&name) => continue,
-                ("dynamic", 1) => self.dynamic(&inner, span),
-                ("dynamic", _) => self.refuse(span, "dynamic", "needs one label"),
+                ("dynamic", 1) => self.dynamic(&inner, range),
+                ("dynamic", _) => self.refuse(range, "dynamic", "needs one label"),
                 (_, 0) => {}
-                (name, _) => self.refuse(span, name, "takes no label"),
+                (name, _) => self.refuse(range, name, "takes no label"),
             }
             self.nested_blocks(&inner, &[]);
         }
     }
 
-    fn dynamic(&mut self, body: &Body<'_>, span: Span) {
+    fn dynamic(&mut self, body: &Body<'_>, range: &Range<usize>) {
         let schema =
             Schema::new().required("for_each").optional("iterator").block("content", [""; 0]);
         let (content, errors) = body.content(&schema);
         self.errors.extend(diagnostics(&errors, self.file));
         if content.blocks.len() != 1 {
-            self.refuse(span, "dynamic", "needs one `content` block");
+            self.refuse(range, "dynamic", "needs one `content` block");
         }
         if content.attribute("iterator").is_some_and(|it| it.expression.and_then(keyword).is_none())
         {
-            self.refuse(span, "iterator", "must be a name");
+            self.refuse(range, "iterator", "must be a name");
         }
     }
 
-    fn refuse(&mut self, span: Span, subject: &str, problem: &str) {
+    fn refuse(&mut self, range: &Range<usize>, subject: &str, problem: &str) {
         let error = Diagnostic::error("module-declaration", format!("`{subject}` {problem}"));
-        self.errors.push(error.at(span, ""));
+        self.errors.push(error.at(self.file.span(range.clone()), ""));
     }
 }

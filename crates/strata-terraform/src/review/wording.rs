@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::SourceFile;
 use strata_syntax::ast::{self, Segment};
-use strata_syntax::{Parsed, Tree, json, schema};
+use strata_syntax::{Parsed, Tree, json};
 use strata_value::Step;
 
 use crate::Expression;
@@ -79,8 +79,7 @@ impl Wording {
             },
             _ => Some(Self::Any),
         };
-        let expression = Expression::new(schema::Expression::Native(syntax), file);
-        Self::Code(Arc::new(expression), parts.map(Arc::new))
+        Self::Code(Arc::new(Expression::of_native(syntax, file)), parts.map(Arc::new))
     }
 
     fn choice<'t>(parts: impl Iterator<Item = ast::Expression<'t>>, file: &SourceFile) -> Self {

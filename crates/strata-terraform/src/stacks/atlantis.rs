@@ -22,7 +22,7 @@ pub(super) fn projects(survey: &Survey<'_>) -> Result<Vec<StackDefinition>, Diag
     file.hide_values();
     let document = yaml::read(&file, Flavor::Goccy, &Limits::default())?.value;
     let mut stacks = Vec::new();
-    for project in elements(value_at(&document, &["projects"])) {
+    for project in elements(document.member("projects")) {
         stacks.extend(stack_of_project(project, &document, survey));
     }
     Ok(stacks)
@@ -101,7 +101,7 @@ fn settings_of_step(step: &Value) -> Vec<Setting> {
     let extra_arguments = elements(value_at(step, &["plan", "extra_args"]));
     let mut words: Vec<_> = extra_arguments.filter_map(Value::as_str).collect();
     // `run` is a command, or an object with one.
-    if let Some(run) = value_at(step, &["run"]) {
+    if let Some(run) = step.member("run") {
         words.extend(run.as_str().or(string_at(run, "command")));
     }
     // Atlantis gives both to a shell.
@@ -136,7 +136,7 @@ fn value_at<'v>(mut value: &'v Value, keys: &[&str]) -> Option<&'v Value> {
 }
 
 fn string_at<'v>(value: &'v Value, key: &str) -> Option<&'v str> {
-    value_at(value, &[key])?.as_str()
+    value.member(key)?.as_str()
 }
 
 /// Lists the elements of a list. A missing value, or one of another type, has none.

@@ -8,12 +8,12 @@ use std::sync::Arc;
 
 use strata_diagnostics::SourceFile;
 use strata_eval::Scope;
-use strata_syntax::ast::{self, BinaryOperator};
-use strata_syntax::{Parsed, schema};
+use strata_syntax::{Parsed, ast};
 use strata_value::Value;
 
 use super::{RepositoryHost, StackDefinition, Survey};
 use crate::declarations::Declarations;
+use crate::terragrunt::keys_and_choices;
 use crate::{Expression, Module, functions};
 
 /// The workspaces that the code names.
@@ -153,6 +153,12 @@ fn without_quotes(code: &str) -> &str {
     rest.strip_suffix("}\"").unwrap_or(code)
 }
 
+/// Without a default, `lookup` fails for any other name.
+fn is_lookup_without_default(expression: ast::Expression<'_>) -> bool {
+    let ast::Expression::Call(call) = expression else { return false };
+    call.name() == "lookup" && call.arguments().count() == 2
+}
+
 impl NameFinder<'_> {
     fn search_file(&mut self, file: &Arc<SourceFile>) {
         if !self.aliases.iter().any(|alias| file.text().contains(alias)) {
@@ -160,46 +166,21 @@ impl NameFinder<'_> {
         }
         let parsed = Parsed::body(Arc::clone(file));
         for expression in parsed.root().descendants().filter_map(ast::Expression::cast) {
-            match expression {
-                ast::Expression::Binary(chain) => self.search_comparison(chain, file),
-                ast::Expression::Call(call) => self.search_call(call, file),
-                ast::Expression::Traversal(traversal) => self.search_index(traversal, file),
-                _ => {}
+            // As in `terraform.workspace == "live"` or `lookup(MAP, terraform.workspace)`.
+            for (key, choices) in keys_and_choices(expression) {
+                if self.is_workspace(key.node().text()) {
+                    let has_names = self.add_names(&Expression::of_native(choices, file));
+                    self.found.is_complete |= has_names && is_lookup_without_default(expression);
+                }
+            }
+            if let ast::Expression::Traversal(traversal) = expression {
+                self.search_index(traversal, file);
             }
         }
     }
 
     fn is_workspace(&self, code: &str) -> bool {
         self.aliases.contains(without_quotes(code))
-    }
-
-    /// Finds the name in `terraform.workspace == "live"`, with `==` or `!=` and in either order.
-    fn search_comparison(&mut self, chain: ast::Binary<'_>, file: &SourceFile) {
-        let Some(mut left) = chain.first() else { return };
-        for (operator, _, right) in chain.rest() {
-            if matches!(operator, BinaryOperator::Equal | BinaryOperator::NotEqual) {
-                for [one, other] in [[left, right], [right, left]] {
-                    if self.is_workspace(one.node().text()) {
-                        self.add_names(&Expression::new(schema::Expression::Native(other), file));
-                    }
-                }
-            }
-            left = right;
-        }
-    }
-
-    /// Finds the names in `lookup(MAP, terraform.workspace)` and `contains(LIST, terraform.workspace)`.
-    fn search_call(&mut self, call: ast::Call<'_>, file: &SourceFile) {
-        let arguments: Vec<_> = call.arguments().collect();
-        if let ("lookup" | "contains", [collection, key, default @ ..]) =
-            (&*call.name(), &arguments[..])
-            && self.is_workspace(key.node().text())
-        {
-            let has_names =
-                self.add_names(&Expression::new(schema::Expression::Native(*collection), file));
-            // Without a default, `lookup` fails for any other name.
-            self.found.is_complete |= has_names && call.name() == "lookup" && default.is_empty();
-        }
     }
 
     /// Finds the names in `MAP[terraform.workspace]`.
@@ -211,9 +192,7 @@ impl NameFinder<'_> {
             // The syntax tree has no node for the part before the index, so parse that text again.
             let start = traversal.range().start;
             let collection = &file.text()[start..node.range().start];
-            let parsed = Parsed::expression(SourceFile::new("", format!("({collection}\n)")));
-            let has_names = parsed.errors().is_empty()
-                && self.add_names(&Expression::of_tree(&parsed, parsed.file()));
+            let has_names = Expression::parse(collection).is_some_and(|it| self.add_names(&it));
             // The index fails for any other name, unless `try` catches that.
             let start_of_line = file.text()[..start].rsplit('\n').next().unwrap_or_default();
             self.found.is_complete |= has_names && !start_of_line.contains("try(");

@@ -5,7 +5,7 @@
 //! still shows that it reads a file whose name ends with `.yaml`.
 
 use strata_diagnostics::SourceFile;
-use strata_syntax::{ast, schema};
+use strata_syntax::ast;
 
 use super::probe::Selection;
 use crate::Expression;
@@ -71,12 +71,12 @@ impl AttributeCode {
                 file_reads.push(FileRead {
                     function: call.name().into_owned(),
                     branches: PathBranch::split(path, file),
-                    path: compiled(path, file),
+                    path: Expression::of_native(path, file),
                 });
             }
         }
         Self {
-            expression: compiled(syntax, file),
+            expression: Expression::of_native(syntax, file),
             merge_arguments,
             tried: tried(syntax).map(|argument| Box::new(Self::new(argument, file))),
             only_reads_config: only_reads_config(syntax),
@@ -120,12 +120,12 @@ impl PathBranch {
             },
             _ => {}
         }
-        vec![Self { expression: compiled(syntax, file), ending, is_searched_upwards: false }]
+        vec![Self {
+            expression: Expression::of_native(syntax, file),
+            ending,
+            is_searched_upwards: false,
+        }]
     }
-}
-
-fn compiled(syntax: ast::Expression<'_>, file: &SourceFile) -> Expression {
-    Expression::new(schema::Expression::Native(syntax), file)
 }
 
 fn tried(syntax: ast::Expression<'_>) -> Option<ast::Expression<'_>> {

@@ -12,6 +12,7 @@ use strata_value::Value;
 use super::autoinclude::Autoinclude;
 use super::resolved;
 use super::stack_file::STACK_DIRECTORY;
+use crate::overlay::Mount;
 
 /// The files of a repository, together with the copies that one stack file makes.
 #[derive(Clone)]
@@ -30,17 +31,8 @@ pub(crate) struct Copies {
 #[derive(Clone)]
 pub(super) struct Original {
     /// The package that has it, or `None` for the repository.
-    pub package: Option<OriginalPackage>,
+    pub package: Option<Mount>,
     pub path: String,
-}
-
-#[derive(Clone)]
-pub(super) struct OriginalPackage {
-    pub files: Arc<dyn Files>,
-    /// The name for messages.
-    pub name: String,
-    /// Tells it from all other packages.
-    pub id: u64,
 }
 
 impl Copies {

@@ -9,7 +9,7 @@ use strata_files::path::{self, below};
 use strata_value::{Key, Map, Value};
 
 use super::autoinclude::Autoinclude;
-use super::file::{Block, error};
+use super::file::{Block, invalid};
 use super::frame::Frame;
 use super::instances::Instances;
 use super::{STACK_DIRECTORY, bool_member, resolved};
@@ -77,7 +77,11 @@ pub(super) fn of_blocks(
             }
             let Some(destination) = destination(block, &frame, directory)? else { return Ok(None) };
             if declarations.iter().any(|earlier| earlier.destination == destination) {
-                return Err(invalid(block, "two blocks have this `path`", "change one of them"));
+                return Err(invalid(
+                    block.span,
+                    "two blocks have this `path`",
+                    "change one of them",
+                ));
             }
             declarations.push(Declaration::of(block, &frame, destination)?);
         }
@@ -89,7 +93,7 @@ impl Declaration {
     fn of(block: &Block, frame: &Frame, destination: String) -> Result<Self, Diagnostics> {
         let attributes = Value::object(frame.body(&block.body)?);
         let Some(source) = attributes.member("source") else {
-            return Err(invalid(block, "the block lacks `source` or `path`", "set both"));
+            return Err(invalid(block.span, "the block lacks `source` or `path`", "set both"));
         };
         Ok(Self {
             is_stack: block.kind == Key::new("stack"),
@@ -109,7 +113,7 @@ fn destination(
     directory: &str,
 ) -> Result<Option<String>, Diagnostics> {
     let Some(path) = frame.attribute(block, "path")? else {
-        return Err(invalid(block, "the block lacks `source` or `path`", "set both"));
+        return Err(invalid(block.span, "the block lacks `source` or `path`", "set both"));
     };
     let parent = match frame.attribute(block, "no_dot_terragrunt_stack")? {
         Some(flag) if flag.contains_unknown() => return Ok(None),
@@ -120,11 +124,7 @@ fn destination(
     let destination = resolved(&parent, path);
     if path::is_absolute(path) || below(&parent, &destination).is_none() {
         let hint = "write a relative path without `..`";
-        return Err(invalid(block, "the `path` leads out of the stack", hint));
+        return Err(invalid(block.span, "the `path` leads out of the stack", hint));
     }
     Ok(Some(destination))
-}
-
-pub(super) fn invalid(block: &Block, message: &str, hint: &str) -> Diagnostics {
-    error(message).at(block.span, "").hint(hint).into()
 }

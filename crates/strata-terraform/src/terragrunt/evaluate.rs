@@ -82,7 +82,9 @@ pub(super) fn config(session: &Arc<Session>, path: &str) -> Result<Config, Diagn
 
     let mut config = inputs_and_settings(&own_frame, locals)?;
     for include in includes.into_iter().rev() {
-        include.merge_into(&mut config, session)?;
+        if let Some(strategy) = include.strategy {
+            config.merge_over(include.config, strategy, session)?;
+        }
     }
     if let Some(mut frame) = autoinclude {
         frame.define("dependency", dependencies);

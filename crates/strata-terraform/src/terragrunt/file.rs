@@ -118,10 +118,7 @@ impl TerragruntFile {
         let mut settings = Body::read(all, source)?;
         let includes = settings.take_blocks("include");
         let dependencies = settings.take_blocks("dependency");
-        let locals = match settings.take_blocks("locals").pop() {
-            Some(block) => block.body.attributes,
-            None => Vec::new(),
-        };
+        let locals = settings.take_blocks("locals").pop().map_or_default(|it| it.body.attributes);
         let inputs = settings.take_attribute("inputs");
         let source = Arc::clone(source);
         Ok(Self { source, includes, locals, dependencies, inputs, settings, unknown })
@@ -133,10 +130,7 @@ impl TerragruntFile {
     }
 
     fn all_code(&self) -> Vec<&AttributeCode> {
-        let mut all = Vec::new();
-        for (_, code) in &self.locals {
-            all.push(code);
-        }
+        let mut all: Vec<_> = self.locals.iter().map(|(_, code)| code).collect();
         all.extend(&self.inputs);
         let mut pending = vec![&self.settings];
         for block in self.includes.iter().chain(&self.dependencies) {
@@ -144,9 +138,7 @@ impl TerragruntFile {
             pending.extend(&block.expansion);
         }
         while let Some(body) = pending.pop() {
-            for (_, code) in &body.attributes {
-                all.push(code);
-            }
+            all.extend(body.attributes.iter().map(|(_, code)| code));
             for block in &body.blocks {
                 pending.push(&block.body);
                 pending.extend(&block.expansion);
@@ -233,6 +225,11 @@ pub(super) fn error(message: impl Into<String>) -> Diagnostic {
     Diagnostic::error("module-terragrunt", message)
 }
 
+/// Like [`error`], with the place of the mistake and a hint.
+pub(super) fn invalid(span: Span, message: &str, hint: &str) -> Diagnostics {
+    error(message).at(span, "").hint(hint).into()
+}
+
 fn is_known(name: &str, file: &SourceFile) -> bool {
     is_terragrunt_setting(name)
         || file.name().ends_with(STACK_FILE) && matches!(name, "stack" | "unit")
@@ -259,7 +256,7 @@ fn check_top_level(members: &[Member<'_>], file: &SourceFile) -> Result<(), Diag
             continue;
         };
         let span = span_of_name(member, file);
-        return Err(error(format!("`{name}` {problem}")).at(span, "").hint(hint).into());
+        return Err(invalid(span, &format!("`{name}` {problem}"), &hint));
     }
     Ok(())
 }

@@ -13,7 +13,7 @@ use strata_value::{Key, Kind, Map, Value};
 use super::autoinclude::Autoinclude;
 use super::code::{AttributeCode, FileRead, PathBranch, READ_CONFIG};
 use super::dependency::INSTANCES;
-use super::file::{Block, Body, TerragruntFile, error};
+use super::file::{Block, Body, TerragruntFile, invalid};
 use super::functions::{self, FunctionContext};
 use super::generated_text::{self, KNOWN_CODE, TemplatePart, UNKNOWN_PARTS};
 use super::include::IncludeLocation;
@@ -115,10 +115,9 @@ impl Frame {
             let (ready, waiting): (Vec<_>, Vec<_>) =
                 pending.iter().copied().partition(|local| is_ready(local, &pending));
             if ready.is_empty() {
-                return Err(error(format!("`local.{first}` needs a local that depends on itself"))
-                    .at(code.expression.span, "")
-                    .hint("remove one of the references")
-                    .into());
+                let message = format!("`local.{first}` needs a local that depends on itself");
+                let hint = "remove one of the references";
+                return Err(invalid(code.expression.span, &message, hint));
             }
             for (name, code) in ready {
                 let value = self.value(code)?;
@@ -155,7 +154,7 @@ impl Frame {
                         "move the expression out of `locals`, for example into `inputs`",
                     ),
                 };
-                return Err(error(message).at(reference.span, "").hint(hint).into());
+                return Err(invalid(reference.span, &message, hint));
             }
         }
         Ok(())
@@ -176,10 +175,8 @@ impl Frame {
             return Ok(layers);
         }
         let Some(inputs) = PartialObject::of(&self.value(code)?) else {
-            return Err(error("`inputs` must be an object")
-                .at(code.expression.span, "")
-                .hint("write `inputs = { name = … }`")
-                .into());
+            let hint = "write `inputs = { name = … }`";
+            return Err(invalid(code.expression.span, "`inputs` must be an object", hint));
         };
         Ok(vec![inputs])
     }
@@ -220,15 +217,12 @@ impl Frame {
         let mut entries = Vec::from_iter(cloned_entries(&self.members(settings, &is_known)?));
         for &(name, span, _) in unknown {
             let codes = unknown.iter().filter(|(other, ..)| *other == name).map(|(.., code)| code);
-            let mut trace =
-                Trace { identity: digest::of(Vec::from_iter(codes)), causes: Vec::new() };
-            trace.causes.push(Cause { source: Source::Name, address: name.to_string(), span });
+            let code = digest::of(Vec::from_iter(codes));
             let traces = &mut self.session.notes().traces;
             // Its code may read any variable.
-            trace.identity = digest::of((
-                trace.identity,
-                traces.of(&Value::object(self.variables.clone())).identity,
-            ));
+            let variables = traces.of(&Value::object(self.variables.clone())).identity;
+            let cause = Cause { source: Source::Name, address: name.to_string(), span };
+            let trace = Trace { identity: digest::of((code, variables)), causes: vec![cause] };
             entries.push((name, traces.attach(Value::dynamic(), origin(span), trace)));
         }
         Ok(Map::from_iter(entries))
@@ -426,16 +420,8 @@ impl Frame {
         }
         let name = self.evaluate(&branch.expression).unwrap_or_else(|_| Value::dynamic());
         let Some(name) = name.as_str().filter(|name| !has_marker(name)) else { return false };
-        let mut directory = self.terragrunt_directory.as_str();
-        while let Some(from_top) = path::below(&self.session.machine.top, directory)
-            && !from_top.is_empty()
-        {
-            directory = path::parent(directory);
-            if self.session.exists(&resolved(directory, name)) {
-                return false;
-            }
-        }
-        true
+        let mut above = self.session.directories_above(&self.terragrunt_directory);
+        !above.any(|directory| self.session.exists(&resolved(directory, name)))
     }
 
     /// Notes the files that a call may read, although it has not run.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_eval::{Accepts, Custom, Function, FunctionError, Functions, OwnedParameter};
 use strata_files::Files as _;
-use strata_files::path::{self, below, from_directory};
+use strata_files::path::{self, from_directory};
 use strata_value::{Type, Value, convert};
 
 use super::code::READ_CONFIG;
@@ -192,12 +192,8 @@ impl FunctionContext {
         } else {
             string_argument(arguments, 0)?
         };
-        let mut directory = self.directory.as_str();
         let mut searched = Vec::new();
-        while let Some(from_top) = below(self.top(), directory)
-            && !from_top.is_empty()
-        {
-            directory = path::parent(directory);
+        for directory in self.session.directories_above(&self.directory) {
             let path = resolved(directory, &name);
             // The files of a revision do not include `.git`.
             let is_git_directory = name == ".git" && directory == self.top();

@@ -11,7 +11,7 @@ use strata_files::{Files, path};
 use strata_value::{Entry, Key, Map, Value};
 
 use super::evaluate::Config;
-use super::file::error;
+use super::file::invalid;
 use super::generated_text::{KNOWN_CODE, UNKNOWN_PARTS};
 use super::merge::span_of;
 use super::{Unit, bool_member, cloned_entries, entries_of, resolved, string_member};
@@ -87,12 +87,9 @@ impl Unit {
                     "overwrite" => {}
                     "overwrite_terragrunt" if has_signature(&existing) => {}
                     _ => {
-                        return Err(error(format!(
-                            "`{name}` generates a file that the module has"
-                        ))
-                        .at(span_of(&block), "")
-                        .hint("choose another `path`, or set `if_exists = \"overwrite\"`")
-                        .into());
+                        let message = format!("`{name}` generates a file that the module has");
+                        let hint = "choose another `path`, or set `if_exists = \"overwrite\"`";
+                        return Err(invalid(span_of(&block), &message, hint));
                     }
                 }
             }
@@ -108,10 +105,9 @@ pub(super) fn check_if_exists(config: &Config) -> Result<(), Diagnostics> {
     for Entry { key: name, value: block, .. } in enabled_blocks(config) {
         let Some(if_exists) = string_member(block, "if_exists") else { continue };
         if !matches!(if_exists, "error" | "overwrite" | "overwrite_terragrunt" | "skip") {
-            return Err(error(format!("the `if_exists` of `{name}` is not valid"))
-                .at(span_of(block), "")
-                .hint("write `overwrite`, `overwrite_terragrunt`, `skip` or `error`")
-                .into());
+            let message = format!("the `if_exists` of `{name}` is not valid");
+            let hint = "write `overwrite`, `overwrite_terragrunt`, `skip` or `error`";
+            return Err(invalid(span_of(block), &message, hint));
         }
     }
     Ok(())

@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_files::Files as _;
-use strata_files::path::{self, below};
 use strata_value::{Key, Step, Value};
 
 use super::evaluate::{self, Config};
@@ -140,13 +139,7 @@ fn config_of_values(session: &Arc<Session>, component: &Component) -> Result<Con
 ///
 /// Returns `None` if that fails, because the template may not include it after all.
 fn nearest_root(session: &Arc<Session>) -> Option<Config> {
-    let mut directory = session.unit_directory.as_str();
-    while !below(&session.machine.top, directory)?.is_empty() {
-        directory = path::parent(directory);
-        let path = resolved(directory, "root.hcl");
-        if session.exists(&path) {
-            return evaluate::config_of_include(session, &path).ok();
-        }
-    }
-    None
+    let above = session.directories_above(&session.unit_directory);
+    let path = above.map(|it| resolved(it, "root.hcl")).find(|path| session.exists(path))?;
+    evaluate::config_of_include(session, &path).ok()
 }

@@ -3,12 +3,12 @@
 //! An include names another file, whose inputs and settings are merged under the including file's.
 //! If it is *exposed*, the including file can also read its values through the variable `include`.
 
-use strata_diagnostics::{Diagnostics, Span};
+use strata_diagnostics::Diagnostics;
 use strata_files::{Files as _, path};
 use strata_value::Value;
 
 use super::evaluate::{Config, inputs_and_settings};
-use super::file::{Block, error};
+use super::file::{Block, invalid};
 use super::frame::Frame;
 use super::functions::FunctionContext;
 use super::merge::Strategy;
@@ -121,16 +121,6 @@ impl Include {
         IncludeLocation { name: self.name.clone(), directory }
     }
 
-    /// Merges the included file under `upper`, unless the strategy is `no_merge`.
-    pub(super) fn merge_into(
-        self,
-        upper: &mut Config,
-        session: &Session,
-    ) -> Result<(), Diagnostics> {
-        let Some(strategy) = self.strategy else { return Ok(()) };
-        upper.merge_over(self.config, strategy, session)
-    }
-
     fn to_value(&self, session: &Session) -> Value {
         match self.frame {
             Some(_) => self.config.to_value(session),
@@ -156,8 +146,4 @@ pub(super) fn variable(session: &Session, includes: &[Include]) -> Value {
         }
     }
     object(exposed)
-}
-
-fn invalid(span: Span, message: &str, hint: &str) -> Diagnostics {
-    error(message).at(span, "").hint(hint).into()
 }

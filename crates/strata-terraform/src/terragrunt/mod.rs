@@ -51,13 +51,13 @@ use dependency::DependencyBlock;
 use evaluate::Config;
 pub(crate) use extra_arguments::Argument;
 pub use file::is_terragrunt_setting;
-use file::{TerragruntFile, error};
+use file::{TerragruntFile, invalid};
 pub use generated::Generation;
 pub(crate) use handover::Handover;
 use merge::span_of;
 use parsed::UnitKey;
 pub(crate) use parsed::{OnceMap, ParsedUnits};
-pub(crate) use probe::FoundValues;
+pub(crate) use probe::{FoundValues, keys_and_choices};
 use session::{Session, SessionNotes};
 pub(crate) use stack_file::{Component, Expansion, STACK_DIRECTORY, STACK_FILE};
 
@@ -264,10 +264,9 @@ impl Unit {
             let mut pending = vec![direct.directory];
             while let Some(directory) = pending.pop() {
                 if directory == self.footprint.directory {
-                    return Err(error("the unit depends on itself through this dependency")
-                        .at(span_of(direct.block), "")
-                        .hint("remove one of the dependencies in the cycle")
-                        .into());
+                    let message = "the unit depends on itself through this dependency";
+                    let hint = "remove one of the dependencies in the cycle";
+                    return Err(invalid(span_of(direct.block), message, hint));
                 }
                 if seen.insert(directory.clone())
                     && let Some(unit) = unit_in(&directory)
@@ -293,9 +292,7 @@ impl Unit {
 
     /// Returns where the `source` of its template or its module is written.
     pub(crate) fn origin_of_source(&self) -> Origin {
-        let settings = self.config.as_ref().ok().map(|config| &config.settings);
-        let terraform = settings.and_then(|settings| settings.get(Key::new("terraform")));
-        let source = terraform.and_then(|terraform| terraform.member("source"));
+        let source = self.config.as_ref().ok().and_then(Config::source);
         source.or(self.template_source.as_ref()).map_or(Origin::NONE, Value::origin)
     }
 

@@ -16,7 +16,6 @@ use strata_diagnostics::SourceFile;
 use strata_files::path::{self, below, file_name};
 use strata_files::{Entries, Files as _};
 use strata_syntax::ast::{self, BinaryOperator};
-use strata_syntax::{Parsed, schema};
 use strata_value::{Map, Value};
 
 use super::session::Session;
@@ -63,7 +62,7 @@ impl Selection {
     /// Lists the selections in an expression whose key may come from `get_env`.
     pub(super) fn all_in(syntax: ast::Expression<'_>, file: &SourceFile) -> Vec<Self> {
         let mut all = Vec::new();
-        let compiled = |syntax| Expression::new(schema::Expression::Native(syntax), file);
+        let compiled = |syntax| Expression::of_native(syntax, file);
         for inner in syntax.node().descendants().filter_map(ast::Expression::cast) {
             for (key, choices) in keys_and_choices(inner) {
                 if may_come_from_environment(key.node().text()) {
@@ -78,9 +77,7 @@ impl Selection {
                 {
                     // The syntax tree has no node for the part before the index, so parse that text again.
                     let map = &file.text()[traversal.range().start..node.range().start];
-                    let parsed = Parsed::expression(SourceFile::new("", format!("({map}\n)")));
-                    if parsed.errors().is_empty() {
-                        let choices = Expression::of_tree(&parsed, parsed.file());
+                    if let Some(choices) = Expression::parse(map) {
                         all.push(Self { key: compiled(key), choices });
                     }
                 }
@@ -91,7 +88,7 @@ impl Selection {
 }
 
 /// Lists the operands of a comparison in both orders, or the key and the collection of a call.
-fn keys_and_choices(
+pub(crate) fn keys_and_choices(
     syntax: ast::Expression<'_>,
 ) -> Vec<(ast::Expression<'_>, ast::Expression<'_>)> {
     let mut pairs = Vec::new();

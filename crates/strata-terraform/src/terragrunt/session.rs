@@ -99,11 +99,22 @@ impl Session {
             // Somebody may generate the file before the run.
             return Ok(copies.map_or_else(Value::dynamic, |_| Value::object(Map::default())));
         }
-        Ok(self.variable_file(&file)?.map_or_else(Value::dynamic, |values| values.data.written()))
+        Ok(self
+            .variable_file(&file)?
+            .map_or_else(Value::dynamic, |values| values.data.written.clone()))
     }
 
     pub(super) fn notes(&self) -> MutexGuard<'_, SessionNotes> {
         self.notes.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns the directories above `start`, nearest first, up to the top of the repository.
+    pub(super) fn directories_above<'d>(&self, start: &'d str) -> impl Iterator<Item = &'d str> {
+        let parent = |directory: &&'d str| {
+            let from_top = below(&self.machine.top, directory)?;
+            if from_top.is_empty() { None } else { Some(path::parent(directory)) }
+        };
+        std::iter::successors(Some(start), parent).skip(1)
     }
 
     /// Turns an absolute path into the one that the user would write. A path outside the repository

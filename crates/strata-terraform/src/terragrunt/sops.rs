@@ -25,10 +25,7 @@ impl Unit {
     /// Lists the absolute paths of the variable files in JSON that `extra_arguments` may pass.
     pub(crate) fn variable_files(&self) -> Vec<String> {
         let Ok(config) = &self.config else { return Vec::new() };
-        let terraform = config.settings.get("terraform".into());
-        let Some(blocks) = terraform.and_then(|block| block.member("extra_arguments")) else {
-            return Vec::new();
-        };
+        let Some(blocks) = config.in_terraform_block("extra_arguments") else { return Vec::new() };
         let mut files = Vec::new();
         for (_, leaf) in blocks.leaves() {
             if let Some(argument) = leaf.as_str()

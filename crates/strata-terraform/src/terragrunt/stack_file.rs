@@ -15,20 +15,22 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
+use strata_files::Files;
 use strata_files::path::{self, below};
 use strata_value::{Key, Map, Value};
 
-use super::copies::{Copies, Original, OriginalPackage};
-use super::declaration::{self, BlockInFrame, Declaration, invalid, is_component};
-use super::file::{Block, TerragruntFile};
+use super::copies::{Copies, Original};
+use super::declaration::{self, BlockInFrame, Declaration, is_component};
+use super::file::{Block, TerragruntFile, invalid};
 use super::frame::Frame;
 use super::functions::FunctionContext;
 use super::parsed::UnitKey;
 use super::session::{Session, SessionNotes};
 use super::{EnvFallback, UNIT_FILE, VALUES_FILE, autoinclude, resolved};
 use crate::limits::{MAX_COMPONENTS, MAX_STACK_DEPTH};
+use crate::overlay::Mount;
 use crate::stacks::Checkout;
-use crate::{RemoteCall, RemoteSource, digest};
+use crate::{RemoteCall, RemoteSource};
 
 pub(crate) const STACK_FILE: &str = "terragrunt.stack.hcl";
 
@@ -237,7 +239,7 @@ impl Expander<'_> {
             && (depth == MAX_STACK_DEPTH || self.components.len() > MAX_COMPONENTS)
         {
             let hint = "check that no stack has itself as its `source`";
-            return Err(invalid(block, "the stacks nest too deeply, or are too large", hint));
+            return Err(invalid(block.span, "the stacks nest too deeply, or are too large", hint));
         }
         let frame = declaration::with_paths(&frame, &blocks, directory)?;
         declaration::of_blocks(&blocks_of(&frame, outer.as_ref()), directory)
@@ -274,21 +276,12 @@ impl Expander<'_> {
         Some(self.copies.original(&path).unwrap_or(Original { package: None, path }))
     }
 
-    /// Looks for a fetched template that has the file `name`.
+    /// Finds a remote template, which must have the file `name`.
     fn find_fetched(&self, call: &mut RemoteCall, name: &str) -> Option<Original> {
-        let RemoteSource { package, directory } = &call.source;
-        let fetched = self.checkout.fetched.as_ref()?.find(package)?;
-        let path = path::join(&fetched.directory, directory);
-        if path.starts_with("..") || !fetched.files.exists(&path::join(&path, name)) {
-            return None;
-        }
-        let package = OriginalPackage {
-            files: fetched.files,
-            name: format!("{}@{}", package.short_name(), fetched.version),
-            id: digest::of((package, &fetched.version)),
-        };
-        call.read = Some((fetched.version, fetched.is_pinned));
-        Some(Original { package: Some(package), path })
+        let has_file =
+            |files: &dyn Files, directory: &str| files.exists(&path::join(directory, name));
+        let (mount, path) = Mount::find(self.checkout.fetched.as_deref()?, call, has_file)?;
+        Some(Original { package: Some(mount), path })
     }
 }
 

@@ -31,7 +31,7 @@ pub(super) enum FunctionEvent {
 /// The contents of a data file, which all units share.
 pub(super) struct DataFile {
     /// The value, whose parts have origins.
-    written: Value,
+    pub written: Value,
     /// The first result that has equaled all of it.
     ///
     /// Most units get this very value from `yamldecode`, and comparing a value with itself visits no part.
@@ -41,10 +41,6 @@ pub(super) struct DataFile {
 impl DataFile {
     pub(super) fn new(written: Value) -> Arc<Self> {
         Arc::new(Self { written, decoded: OnceLock::new() })
-    }
-
-    pub(super) fn written(&self) -> Value {
-        self.written.clone()
     }
 
     /// Returns the part at `path` with its origins, if it equals `value`.
