@@ -40,11 +40,8 @@ impl Project {
     ) -> Vec<KeyChange> {
         let mut changes = self.changed_answers(old, (new_project, new));
         // Only a value of Vault that differs needs to be decrypted. It may have the same plain text.
-        let keys: Vec<_> = changes.iter().map(|change| change.key).collect();
-        let keys: Vec<_> = keys
-            .into_iter()
-            .filter(|key| self.is_sealed(old, *key) || new_project.is_sealed(new, *key))
-            .collect();
+        let mut keys: Vec<_> = changes.iter().map(|change| change.key).collect();
+        keys.retain(|key| self.is_sealed(old, *key) || new_project.is_sealed(new, *key));
         changes.retain(|change| !keys.contains(&change.key));
         changes.extend(self.changed_answers(
             &self.decrypted(old, &keys),

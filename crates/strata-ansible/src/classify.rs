@@ -34,10 +34,13 @@ impl Project {
     /// Says what a file is. It counts as compared if the evaluation so far has read it.
     pub fn role_of_file(&self, file: &str) -> FileRole {
         let name = file_name(file);
-        let inventories = || self.fleets.iter().map(|fleet| &fleet.inventory);
         let is_broken_playbook =
             self.plays.by_playbook.contains_key(file) && self.plays.errors.contains_key(file);
-        if inventories().flat_map(|it| &it.unread).chain(&self.config.path).any(|own| own == file)
+        if self
+            .inventories()
+            .flat_map(|it| &it.unread)
+            .chain(&self.config.path)
+            .any(|own| own == file)
             || is_broken_playbook
             || self.is_plugin(file)
         {
@@ -48,7 +51,7 @@ impl Project {
             && !file.contains("/files/")
         {
             FileRole::Requirements
-        } else if inventories().flat_map(|it| &it.files).any(|own| own == file)
+        } else if self.inventories().flat_map(|it| &it.files).any(|own| own == file)
             || self.plays.files.contains(file)
             || self.layers.has_read(file)
             || self.changed(file).is_some_and(|changed| self.has_read(&changed.identity))

@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_files::{Files, path};
 
 use crate::given::Given;
-use crate::store::{IniFile, Store, Text};
+use crate::store::{Store, Text};
 
 const CODE: &str = "ansible-config";
 
@@ -75,7 +75,7 @@ impl Config {
             // The settings of a run are elsewhere then, and a file for a plug-in is there to be read.
             return Ok(Self { injects_facts: true, enables_constructed: true, ..Self::default() });
         };
-        text.check_encoding(IniFile::Config, CODE)?;
+        text.check_encoding(CODE, "Ansible cannot read a byte order mark here")?;
         let settings = Settings::parse(&text.source)?;
         let paths = |key, separator| settings.paths(key, separator, directory);
         let plugins = ["filter_plugins", "test_plugins", "lookup_plugins", "vars_plugins"];

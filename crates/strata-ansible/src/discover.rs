@@ -65,7 +65,7 @@ impl<'s> Candidates<'s> {
     }
 
     fn is_playbook(&self, file: &str) -> bool {
-        is_yaml(file) && self.text(file).is_some_and(|text| has_plays(&text))
+        is_yaml(file) && text_of(self.store, file).is_some_and(|text| has_plays(&text))
     }
 
     /// Lists the inventories with their names, except for those at or below `taken`.
@@ -119,7 +119,9 @@ impl<'s> Candidates<'s> {
             return false;
         }
         // Reading it as an inventory then says why that fails, for example because it is too large.
-        let Some(text) = self.text(file) else { return is_named && self.store.files.exists(file) };
+        let Some(text) = text_of(self.store, file) else {
+            return is_named && self.store.files.exists(file);
+        };
         // A script that asks Ansible for the list is no source of it.
         let is_script = text.starts_with("#!")
             && text.contains("--list")
@@ -134,10 +136,6 @@ impl<'s> Candidates<'s> {
             || is_plugin
             || is_encrypted
             || has_structure && looks_like_inventory(&text)
-    }
-
-    fn text(&self, file: &str) -> Option<String> {
-        text_of(self.store, file)
     }
 }
 

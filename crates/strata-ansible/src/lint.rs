@@ -63,9 +63,7 @@ impl Project {
         for document in files.iter().filter_map(|file| self.layers.store.document(file)) {
             findings.warnings.extend(document.warnings.iter().cloned());
         }
-        findings
-            .warnings
-            .extend(self.fleets.iter().flat_map(|fleet| &fleet.inventory.warnings).cloned());
+        findings.warnings.extend(self.inventories().flat_map(|it| &it.warnings).cloned());
         findings.unread_files = self.unread_files();
         findings.idle_plays = self.idle_plays();
         findings.conditions = self.conditions_without_boolean(hosts);
@@ -86,11 +84,8 @@ impl Project {
     pub fn files_without_owner(&self) -> Vec<(String, Diagnostic)> {
         let store = &self.layers.store;
         let mut findings = Vec::new();
-        let directories: BTreeSet<_> = self
-            .fleets
-            .iter()
-            .flat_map(|fleet| self.variable_directories(&fleet.inventory))
-            .collect();
+        let directories: BTreeSet<_> =
+            self.inventories().flat_map(|it| self.variable_directories(it)).collect();
         for directory in directories {
             let is_reader =
                 |fleet: &&Fleet| self.variable_directories(&fleet.inventory).contains(directory);
@@ -134,7 +129,6 @@ impl Project {
 
     /// A group that exists may be empty on purpose, so only an unknown name counts.
     fn idle_plays(&self) -> Vec<Diagnostic> {
-        let inventories = || self.fleets.iter().map(|fleet| &fleet.inventory);
         let mut seen = HashSet::new();
         let mut findings = Vec::new();
         for (position, play) in self.plays.all.iter().enumerate() {
@@ -149,7 +143,7 @@ impl Project {
             let is_unknown = |name: &String| {
                 let group = name.split('[').next().unwrap_or(name);
                 !name.starts_with('!')
-                    && inventories().all(|inventory| {
+                    && self.inventories().all(|inventory| {
                         inventory.group(group).is_none() && inventory.host(name).is_none()
                     })
             };
@@ -157,7 +151,8 @@ impl Project {
                 && let Some(name) = names.find(is_unknown)
                 && seen.insert(play.pattern.origin())
             {
-                let groups = inventories()
+                let groups = self
+                    .inventories()
                     .flat_map(|inventory| &inventory.groups)
                     .map(|group| group.name.as_str());
                 let hint = match did_you_mean(&name, groups) {

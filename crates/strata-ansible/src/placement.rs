@@ -50,7 +50,7 @@ impl Project {
         inner.find(|directory| self.layers.store.exists(&path::join(directory, "ansible.cfg")))
     }
 
-    pub(crate) fn place(&self, play: &Play, fleet: &Fleet, is_dynamic: bool) -> Placement {
+    pub(crate) fn place(&self, play: &Play, fleet: &Fleet) -> Placement {
         if let Some(own) = self.inner_project_of(&play.playbook)
             && let Some(other) =
                 fleet.sources.first().and_then(|source| self.inner_project_of(source))
@@ -59,7 +59,7 @@ impl Project {
             return Placement { hosts: Some(Vec::new()), ..Placement::default() };
         }
         let mut placement = Placement {
-            hosts: self.hosts_of(play, fleet, None, is_dynamic),
+            hosts: self.hosts_of(play, fleet, None),
             is_open: self
                 .terms_of(play, fleet, None)
                 .into_iter()
@@ -69,7 +69,7 @@ impl Project {
         };
         let mut placed: BTreeSet<_> = placement.hosts.iter().flatten().copied().collect();
         for extra in self.extra_variables_for(play, fleet) {
-            for host in self.hosts_of(play, fleet, Some(&extra), is_dynamic).into_iter().flatten() {
+            for host in self.hosts_of(play, fleet, Some(&extra)).into_iter().flatten() {
                 if placed.insert(host) {
                     placement.hosts.get_or_insert_default().push(host);
                     placement.extra_variables.insert(host, Arc::clone(&extra));
@@ -85,7 +85,6 @@ impl Project {
         play: &Play,
         fleet: &Fleet,
         extra: Option<&Arc<Segment>>,
-        is_dynamic: bool,
     ) -> Option<Vec<HostId>> {
         let mut terms = self.terms_of(play, fleet, extra)?;
         let count = terms.len();
@@ -100,7 +99,11 @@ impl Project {
         if is_local && LOCAL_NAMES.iter().all(|name| inventory.host(name).is_none()) {
             hosts.push(fleet.implicit_host());
         }
-        if hosts.is_empty() && (is_dynamic || is_local || is_open) { None } else { Some(hosts) }
+        if hosts.is_empty() && (fleet.is_dynamic || is_local || is_open) {
+            None
+        } else {
+            Some(hosts)
+        }
     }
 
     /// Whether a term names a group that only a task makes.

@@ -75,6 +75,7 @@ pub struct Project {
 }
 
 /// One inventory, with the plays that its hosts have.
+#[derive(Default)]
 pub(crate) struct Fleet {
     pub name: String,
     pub sources: Vec<String>,
@@ -84,7 +85,7 @@ pub(crate) struct Fleet {
     /// The hosts from this position on stand in for groups.
     pub real_hosts: usize,
     /// Whether it gets its hosts during a run.
-    is_dynamic: bool,
+    pub is_dynamic: bool,
     /// For each play.
     pub placements: Vec<Placement>,
     /// The value of `groups`.
@@ -338,8 +339,7 @@ impl Project {
                 notes.push(Diagnostic::info("ansible-unread", message));
             }
         };
-        let unread: BTreeSet<_> =
-            self.fleets.iter().flat_map(|fleet| &fleet.inventory.unread).collect();
+        let unread: BTreeSet<_> = self.inventories().flat_map(|it| &it.unread).collect();
         note(Vec::from_iter(unread), "cannot run", "groups stand in for the hosts");
         let absent: BTreeSet<_> =
             self.plays.all.iter().flat_map(|play| &play.effects.absent_roles).collect();
@@ -381,6 +381,10 @@ impl Project {
             );
             Diagnostic::info("ansible-unread", message)
         })
+    }
+
+    pub(crate) fn inventories(&self) -> impl Iterator<Item = &Inventory> {
+        self.fleets.iter().map(|fleet| &fleet.inventory)
     }
 
     pub(crate) fn fleet_of(&self, host: &Host) -> &Fleet {
@@ -488,17 +492,8 @@ impl Project {
         if is_dynamic {
             inventory.add_stand_ins(&self.groups_without_hosts(&inventory));
         }
-        self.fleets.push(Fleet {
-            name,
-            sources,
-            inventory,
-            first_host: 0,
-            real_hosts,
-            is_dynamic,
-            placements: Vec::new(),
-            groups: OnceLock::new(),
-            segments: Cache::default(),
-        });
+        let fleet = Fleet { name, sources, inventory, real_hosts, is_dynamic, ..Fleet::default() };
+        self.fleets.push(fleet);
     }
 
     /// Finds the hosts of each play.
@@ -506,12 +501,8 @@ impl Project {
         self.hosts.clear();
         for at in 0..self.fleets.len() {
             let fleet = &self.fleets[at];
-            let placements: Vec<_> = self
-                .plays
-                .all
-                .iter()
-                .map(|play| self.place(play, fleet, fleet.is_dynamic))
-                .collect();
+            let placements: Vec<_> =
+                self.plays.all.iter().map(|play| self.place(play, fleet)).collect();
             let first_host = self.hosts.len();
             let mut placed =
                 placements.iter().flat_map(|placement| placement.hosts.iter().flatten());

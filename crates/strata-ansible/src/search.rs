@@ -290,8 +290,7 @@ impl Project {
 
     /// Whether a file is `ansible.cfg`, or of an inventory.
     fn is_setting(&self, file: &str) -> bool {
-        let inventories = self.fleets.iter().flat_map(|fleet| &fleet.inventory.files);
-        inventories.chain(&self.config.path).any(|own| own == file)
+        self.inventories().flat_map(|it| &it.files).chain(&self.config.path).any(|own| own == file)
     }
 
     /// Returns the directory of the role that has a file.

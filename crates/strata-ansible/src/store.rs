@@ -14,8 +14,8 @@ use strata_value::{Origin, Value};
 use crate::cache::Cache;
 use crate::given::Given;
 use crate::vault::with_all_secret;
-pub(crate) use data::{loses_digits, parse, tagged};
-pub(crate) use text::{IniFile, Text};
+pub(crate) use data::{loses_digits, parse};
+pub(crate) use text::Text;
 
 /// The endings of a file of variables, in the order in which Ansible tries them.
 pub(crate) const EXTENSIONS: [&str; 4] = ["", ".yml", ".yaml", ".json"];

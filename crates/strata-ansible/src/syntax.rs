@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use hashbrown::HashSet;
 use strata_codec::span;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Span};
 use strata_files::path;
 use strata_value::Value;
 
@@ -69,15 +69,11 @@ impl Project {
     pub(crate) fn error_in_template(&self, file: &str) -> Option<Diagnostic> {
         let text = self.plain_text(file)?;
         let (message, line) = self.layers.templates.syntax_error(&text, Syntax::OF_FILES)?;
-        Some(
-            Diagnostic::error("ansible-jinja", message)
-                .at(self.span_of_line(file, line), "")
-                .hide_source(),
-        )
+        Some(jinja_error(message, self.span_of_line(file, line)))
     }
 
     /// Locates a line of a file that is not data.
-    pub(crate) fn span_of_line(&self, file: &str, line: usize) -> strata_diagnostics::Span {
+    pub(crate) fn span_of_line(&self, file: &str, line: usize) -> Span {
         let store = &self.layers.store;
         let source = store.sources.add_private(store.files.display(file), "\n".repeat(line).into());
         source.span(line - 1..line - 1)
@@ -138,19 +134,17 @@ impl Project {
         }
         let (message, _) =
             self.layers.templates.syntax_error(&format!("{{{{ {text} }}}}"), Syntax::OF_FILES)?;
-        Some(
-            Diagnostic::error("ansible-jinja", message)
-                .at(span(condition.origin()), "")
-                .hide_source(),
-        )
+        Some(jinja_error(message, span(condition.origin())))
     }
 
     fn error_in_string(&self, leaf: &Value) -> Option<Diagnostic> {
         let text = leaf.as_str().filter(|text| is_template(text))?;
         let (message, _) = self.layers.templates.syntax_error(text, Syntax::OF_VALUES)?;
-        let error = Diagnostic::error("ansible-jinja", message)
-            .at(span(leaf.origin()), "")
-            .hint("if the braces are for another program, write `!unsafe` before the value");
-        Some(error.hide_source())
+        let hint = "if the braces are for another program, write `!unsafe` before the value";
+        Some(jinja_error(message, span(leaf.origin())).hint(hint))
     }
+}
+
+fn jinja_error(message: String, span: Span) -> Diagnostic {
+    Diagnostic::error("ansible-jinja", message).at(span, "").hide_source()
 }

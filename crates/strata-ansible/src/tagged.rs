@@ -1,5 +1,6 @@
 //! The values that YAML's tags give. Each is a capsule with the text of its scalar.
 
+use arcstr::ArcStr;
 use strata_value::{Capsule, CapsuleData, Kind, Marks, Value, json};
 
 /// `!vault`. No output may show its text.
@@ -17,16 +18,25 @@ pub(crate) const UNSAFE: &str = "unsafe";
 /// A date or a time of YAML 1.1, as it is written.
 pub(crate) const TIMESTAMP: &str = "timestamp";
 
-/// Returns the text of a value with this tag.
-pub(crate) fn text_of<'v>(tag: &str, value: &'v Value) -> Option<&'v str> {
+/// Wraps a text in a capsule with a tag.
+pub(crate) fn new(tag: &'static str, text: impl Into<ArcStr>) -> Value {
+    Value::capsule(Capsule { type_name: tag, data: CapsuleData::Text(text.into()) })
+}
+
+/// Returns the tag and the text of a capsule.
+pub(crate) fn parts(value: &Value) -> Option<(&'static str, &str)> {
     match value.kind() {
-        Kind::Capsule(Capsule { type_name, data: CapsuleData::Text(text) })
-            if *type_name == tag =>
-        {
-            Some(text)
+        Kind::Capsule(Capsule { type_name, data: CapsuleData::Text(text) }) => {
+            Some((type_name, text))
         }
         _ => None,
     }
+}
+
+/// Returns the text of a value with this tag.
+pub(crate) fn text_of<'v>(tag: &str, value: &'v Value) -> Option<&'v str> {
+    let (own, text) = parts(value)?;
+    (own == tag).then_some(text)
 }
 
 /// Returns the scalar of a [`SECRET`], without a mark.

@@ -13,8 +13,7 @@ use zeroize::Zeroizing;
 
 use crate::cache::Cache;
 use crate::jinja::is_template;
-use crate::store::tagged;
-use crate::tagged::{SECRET, SECRET_TEMPLATE, VAULT, as_data, text_of};
+use crate::tagged::{self, SECRET, SECRET_TEMPLATE, VAULT, as_data, text_of};
 
 const ITERATIONS: u32 = 10_000;
 
@@ -72,7 +71,7 @@ impl Vault {
 }
 
 fn secret(scalar: &Value) -> Option<Value> {
-    Some(tagged(SECRET, &json::write(scalar, &json::Options::default()).ok()?))
+    Some(tagged::new(SECRET, &json::write(scalar, &json::Options::default()).ok()?))
 }
 
 /// Makes each scalar in the data of a decrypted file a secret. All of it gets the `origin` of that file.
@@ -89,11 +88,11 @@ pub(crate) fn with_all_secret(value: &Value, origin: Origin) -> Value {
             });
             Value::map(entries.collect::<Vec<_>>())
         }
-        Kind::String(text) if is_template(text) => tagged(SECRET_TEMPLATE, text),
+        Kind::String(text) if is_template(text) => tagged::new(SECRET_TEMPLATE, text),
         _ if text_of(VAULT, value).is_some() => value.clone(),
         // JSON lacks only the floats that are not finite.
         _ => secret(&as_data(value).unwrap_or_else(|| value.clone()))
-            .unwrap_or_else(|| tagged(VAULT, "")),
+            .unwrap_or_else(|| tagged::new(VAULT, "")),
     };
     hidden.at(origin)
 }

@@ -11,8 +11,9 @@ use super::sources::Reader;
 use super::yaml::is_empty;
 use super::{ALL, GroupId, HostId, Inventory, Section, error, short_name};
 use crate::jinja::{Binding, Evaluator, Failure, Variables, is_template};
-use crate::store::{Content, tagged};
-use crate::tagged::UNSAFE;
+use crate::plays::member;
+use crate::store::Content;
+use crate::tagged::{self, UNSAFE};
 
 /// Returns whether Strata could tell all that the plug-in does.
 pub(super) fn apply(
@@ -44,12 +45,8 @@ pub(super) fn apply(
             .layers
             .push(Map::new(values.into_iter().filter(|entry| !entry.value.is_known()).collect()));
         plugin.join_groups(&scope, inventory)?;
-        for rule in options
-            .get("keyed_groups".into())
-            .and_then(Value::as_seq)
-            .iter()
-            .flat_map(|rules| rules.iter())
-        {
+        let rules = options.get("keyed_groups".into()).and_then(Value::as_seq);
+        for rule in rules.into_iter().flatten() {
             plugin.join_keyed_groups(rule, &scope, inventory)?;
         }
     }
@@ -156,7 +153,7 @@ impl<'p> Plugin<'p> {
             // A result is not evaluated again.
             let value = value.map_leaves(|leaf| {
                 let template = leaf.as_str().filter(|text| is_template(text));
-                template.map(|text| tagged(UNSAFE, text))
+                template.map(|text| tagged::new(UNSAFE, text))
             });
             entries.push(Entry { value: value.at(entry.value.origin()), ..entry.clone() });
         }
@@ -189,7 +186,7 @@ impl<'p> Plugin<'p> {
         inventory: &mut Inventory,
     ) -> Result<(), Diagnostics> {
         let origin = rule.origin();
-        let option = |name: &str| rule.as_map()?.get(name.into()).filter(|value| !value.is_null());
+        let option = |name| member(rule, name);
         let Some(expression) = option("key") else {
             return Err(error(
                 origin,
@@ -212,7 +209,7 @@ impl<'p> Plugin<'p> {
             Some(parent) => Evaluator::new(scope, self.reader.templates).evaluate(parent).ok(),
             None => Some(Value::string("")),
         };
-        let names = rule.as_map().and_then(|rule| self.keyed_names(&key, rule));
+        let names = self.keyed_names(&key, rule);
         let (Some(names), Some(parent)) = (names, parent.as_ref().and_then(Value::as_str)) else {
             self.is_complete = false;
             return Ok(());
@@ -229,17 +226,16 @@ impl<'p> Plugin<'p> {
     }
 
     /// Returns `None` if Strata cannot tell a name.
-    fn keyed_names(&self, key: &Value, rule: &Map) -> Option<Vec<String>> {
-        let text = |name: &str, default: &str| {
-            rule.get(name.into()).map_or(Some(default.to_owned()), printed)
-        };
+    fn keyed_names(&self, key: &Value, rule: &Value) -> Option<Vec<String>> {
+        let text =
+            |name: &str, default: &str| rule.member(name).map_or(Some(default.to_owned()), printed);
         let prefix = text("prefix", "")?;
         let separator = text("separator", "_")?;
-        let default = rule.get("default_value".into()).filter(|value| !value.is_null());
+        let default = member(rule, "default_value");
         let or_default =
             |value: &Value| printed(default.filter(|_| is_blank(value)).unwrap_or(value));
         let drops_separator =
-            rule.get("trailing_separator".into()).and_then(Value::as_bool) == Some(false);
+            rule.member("trailing_separator").and_then(Value::as_bool) == Some(false);
         let mut names = Vec::new();
         if let Some(map) = key.as_map() {
             for entry in map {

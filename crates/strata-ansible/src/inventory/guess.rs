@@ -53,8 +53,7 @@ fn is_map(value: &Value) -> bool {
 }
 
 fn has_members(group: &Value) -> bool {
-    let has =
-        |key: &str| group.as_map().and_then(|parts| parts.get(key.into())?.as_map()).is_some();
+    let has = |key: &str| group.member(key).and_then(Value::as_map).is_some();
     has("hosts") || has("children")
 }
 

@@ -10,7 +10,7 @@ use strata_value::{Map, Origin};
 use super::{CODE, Inventory, constructed, error, guess, ini, yaml};
 use crate::config::Config;
 use crate::jinja::Templates;
-use crate::store::{self, EXTENSIONS, IniFile, Store, Text};
+use crate::store::{self, EXTENSIONS, Store, Text};
 
 /// The endings of the names that a folder skips by default.
 const IGNORED_ENDINGS: &str = ".pyc .pyo .swp .bak ~ .rpm .md .txt .rst .orig .cfg .retry";
@@ -119,7 +119,8 @@ impl Reader<'_> {
             }
         }
         if yaml_errors.is_none() {
-            text.check_encoding(IniFile::Inventory, CODE)?;
+            let message = "Ansible cannot read an INI inventory with a byte order mark";
+            text.check_encoding(CODE, message)?;
         }
         let Err(errors) = ini::read(source, Arc::from(path), inventory) else { return Ok(()) };
         let is_other = is_other_yaml

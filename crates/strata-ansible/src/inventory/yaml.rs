@@ -14,9 +14,7 @@ pub(super) fn read(
     inventory: &mut Inventory,
 ) -> Result<(), Diagnostics> {
     let mut reader = Reader { file, inventory };
-    if let Some(meta) = root.get("_meta".into()).and_then(Value::as_map)
-        && let Some(variables) = meta.get("hostvars".into())
-    {
+    if let Some(variables) = root.get("_meta".into()).and_then(|meta| meta.member("hostvars")) {
         return reader.listing(root, &map_of(variables)?);
     }
     for entry in root {
@@ -86,7 +84,7 @@ impl Reader<'_> {
                 continue;
             }
             let group = self.inventory.add_group(key_of(entry)?, entry.key_origin);
-            let part = |key: &str| entry.value.as_map()?.get(key.into());
+            let part = |key: &str| entry.value.member(key);
             let hosts =
                 if entry.value.as_map().is_some() { part("hosts") } else { Some(&entry.value) };
             for (name, origin) in names_of(hosts)? {

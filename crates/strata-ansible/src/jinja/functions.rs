@@ -24,10 +24,7 @@ pub(super) const NAMES: [&str; 11] = [
 impl<'r> Rendering<'r> {
     pub(super) fn function(&mut self, call: &Call, arguments: &Arguments<'_, 'r>) -> Outcome {
         let name = call.name.as_str();
-        let binding = match self.host {
-            Some(host) => self.evaluator.variables.find_of_host(host, name),
-            None => self.evaluator.variables.find(name),
-        };
+        let binding = self.evaluator.variables.find_in(self.host, name);
         if !matches!(binding, Binding::Unknown(_) | Binding::Undefined) {
             return Err(Failure::Unknown(format!("it calls the variable `{name}`")));
         }

@@ -48,12 +48,8 @@ impl Evaluator<'_> {
     /// Returns a variable of the own host or from `hostvars`, or a failure as a value.
     pub(super) fn variable(&self, host: Option<&str>, name: &str) -> Value {
         name.clone_into(&mut self.memory.borrow_mut().last_variable);
-        if let Some(host) = host {
-            return self.force(&self.bound(
-                name,
-                self.variables.find_of_host(host, name),
-                Some(host),
-            ));
+        if host.is_some() {
+            return self.force(&self.bound(name, self.variables.find_in(host, name), host));
         }
         let known = self.memory.borrow().variables.get(name).cloned();
         if let Some(lazy) = known {
@@ -124,6 +120,13 @@ impl Evaluator<'_> {
         });
         self.push_operand(&result);
         result
+    }
+
+    /// Like [`Self::force`], but a result that is undefined, unknown or an error is a failure.
+    pub(super) fn known(&self, lazy: &Value) -> Outcome {
+        let value = self.force(lazy);
+        special::raise(&value)?;
+        Ok(value)
     }
 
     /// Evaluates all templates in a value, and raises the first failure.

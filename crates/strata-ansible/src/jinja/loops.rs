@@ -2,7 +2,7 @@
 
 use strata_value::{Key, Map, Value};
 
-use super::{Evaluator, Failure, Outcome, python, special};
+use super::{Evaluator, Failure, Outcome, python};
 
 impl Evaluator<'_> {
     /// Lists the items. Their parts stay lazy, so one that is unknown hides no other.
@@ -38,11 +38,5 @@ impl Evaluator<'_> {
             }
         }
         Ok(items)
-    }
-
-    fn known(&self, lazy: &Value) -> Outcome {
-        let value = self.force(lazy);
-        special::raise(&value)?;
-        Ok(value)
     }
 }

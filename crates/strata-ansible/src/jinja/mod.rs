@@ -39,7 +39,7 @@ use crate::cache::Cache;
 use crate::search::Touched;
 use crate::shape::HOLE;
 pub(crate) use guesses::record_pieces;
-pub(crate) use page::{Page, Piece, PieceKind};
+pub(crate) use page::{Page, Piece, PieceKind, add_new};
 pub(crate) use parse::Syntax;
 use parse::{Body, Escapes, Template};
 pub(crate) use record::{Peers, Question, Record, Recorder, Results};
@@ -145,6 +145,11 @@ pub(crate) trait Variables {
     /// Finds `hostvars[host][name]`. Its templates see the other `hostvars` of that host.
     fn find_of_host(&self, _host: &str, _name: &str) -> Binding {
         Binding::unknown(String::new())
+    }
+
+    /// Finds a variable of `host`, or of the current host for `None`.
+    fn find_in(&self, host: Option<&str>, name: &str) -> Binding {
+        host.map_or_else(|| self.find(name), |host| self.find_of_host(host, name))
     }
 
     /// Whether `hostvars` has a host.

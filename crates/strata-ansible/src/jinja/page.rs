@@ -11,13 +11,13 @@
 //! ```
 
 use std::cell::RefCell;
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_value::Value;
 
+use super::digest;
 use super::parse::{self, Action, Statement, Syntax, Target};
 use super::render::{Local, Output, Rendering, newlines};
 use super::{Evaluator, Failure, Outcome, TemplateFile, limits, special};
@@ -81,14 +81,6 @@ impl Inputs {
     pub(super) fn as_secret(&self) -> Self {
         Self { is_secret: true, ..self.clone() }
     }
-
-    fn add_names(&mut self, names: &[String]) {
-        for name in names {
-            if !self.names.contains(name) {
-                self.names.push(name.clone());
-            }
-        }
-    }
 }
 
 impl Output<'_> {
@@ -110,11 +102,15 @@ impl Output<'_> {
 }
 
 impl Page {
+    pub(crate) fn of(piece: Piece) -> Self {
+        Self { pieces: vec![piece], ..Self::default() }
+    }
+
     fn add(&mut self, text: String, line: usize, kind: PieceKind, inputs: &Inputs) -> Outcome<()> {
         self.bytes += text.len();
-        let mut conditions = Inputs::default();
+        let mut conditions = Vec::new();
         for outer in self.conditions.iter().rev() {
-            conditions.add_names(&outer.names);
+            add_new(&mut conditions, &outer.names);
         }
         self.pieces.push(Piece {
             text,
@@ -126,7 +122,7 @@ impl Page {
             is_secret: inputs.is_secret && kind == PieceKind::Computed,
             guessed: Vec::new(),
             names: inputs.names.clone(),
-            conditions: conditions.names,
+            conditions,
         });
         if self.bytes > limits::MAX_BYTES { Err(limits::too_large()) } else { Ok(()) }
     }
@@ -139,9 +135,7 @@ impl Page {
         inputs: &Inputs,
         reason: &str,
     ) -> Outcome<usize> {
-        let mut hasher = DefaultHasher::new();
-        inputs.values.hash(&mut hasher);
-        self.add(format!("«{tag}»"), line, PieceKind::Unknown(hasher.finish()), inputs)?;
+        self.add(format!("«{tag}»"), line, PieceKind::Unknown(digest(&inputs.values)), inputs)?;
         let position = self.pieces.len() - 1;
         self.pieces[position].doubt = Some(reason.to_owned());
         Ok(position)
@@ -232,13 +226,11 @@ impl Piece {
         source: &[u8],
         reason: String,
     ) -> Self {
-        let mut hasher = DefaultHasher::new();
-        source.hash(&mut hasher);
         Self {
             text: format!("«{reason}»\n"),
             file: Arc::clone(file),
             line,
-            kind: PieceKind::Unknown(hasher.finish()),
+            kind: PieceKind::Unknown(digest(source)),
             doubt: Some(reason),
             ..Self::default()
         }
@@ -416,10 +408,10 @@ impl<'r> Rendering<'r> {
         let Some(trace) = &self.trace else { return };
         let mut trace = trace.borrow_mut();
         match local.map(|local| &local.inputs) {
-            None => trace.add_names(&[name.to_owned()]),
+            None => add_new(&mut trace.names, &[name.to_owned()]),
             Some(None) => {}
             Some(Some(inputs)) => {
-                trace.add_names(&inputs.names);
+                add_new(&mut trace.names, &inputs.names);
                 if inputs.is_secret {
                     self.evaluator.count_secret();
                 }
@@ -437,8 +429,16 @@ impl<'r> Rendering<'r> {
     pub(super) fn add_inputs(&self, inner: Option<RefCell<Inputs>>) {
         if let Some((trace, inner)) = self.trace.as_ref().zip(inner) {
             let (mut trace, inner) = (trace.borrow_mut(), inner.into_inner());
-            trace.add_names(&inner.names);
+            add_new(&mut trace.names, &inner.names);
             trace.values.extend(inner.values);
+        }
+    }
+}
+
+pub(crate) fn add_new(names: &mut Vec<String>, more: &[String]) {
+    for name in more {
+        if !names.contains(name) {
+            names.push(name.clone());
         }
     }
 }

@@ -117,10 +117,7 @@ impl Record {
     /// Whether other variables of the same revision give the same answers.
     pub(crate) fn holds_for(&self, variables: &dyn Variables) -> bool {
         let has_same_answer = |Question { host, name, answer }: &Question| {
-            let own = match host {
-                Some(host) => variables.find_of_host(host, name),
-                None => variables.find(name),
-            };
+            let own = variables.find_in(host.as_deref(), name);
             own == *answer && own.origin() == answer.origin()
         };
         (self.peers.is_none() || self.peers == variables.peers())

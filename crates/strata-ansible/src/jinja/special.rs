@@ -5,12 +5,12 @@
 //!
 //! A set stands for a list whose order Python takes from hashes, as in the result of `union`.
 
-use arcstr::ArcStr;
-use strata_value::{Capsule, CapsuleData, Entry, Kind, Value};
+use strata_value::{Entry, Kind, Value};
 
 use super::{Failure, Outcome, python};
 use crate::shape::{self, HOLE};
 use crate::tagged;
+pub(super) use crate::tagged::{new, parts};
 
 /// A written template that is not evaluated yet.
 pub(super) const TEMPLATE: &str = "template";
@@ -39,20 +39,6 @@ pub(super) const MACRO: &str = "macro";
 pub(super) const METHOD: &str = "method";
 
 const SHAPE: char = '\0';
-
-pub(super) fn new(type_name: &'static str, text: impl Into<ArcStr>) -> Value {
-    Value::capsule(Capsule { type_name, data: CapsuleData::Text(text.into()) })
-}
-
-/// Returns the type and the string.
-pub(super) fn parts(value: &Value) -> Option<(&'static str, &str)> {
-    match value.kind() {
-        Kind::Capsule(Capsule { type_name, data: CapsuleData::Text(text) }) => {
-            Some((type_name, text))
-        }
-        _ => None,
-    }
-}
 
 pub(super) fn is(type_name: &str, value: &Value) -> bool {
     tagged::text_of(type_name, value).is_some()

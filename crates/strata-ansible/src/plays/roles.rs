@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_files::path;
-use strata_value::{Map, Value};
+use strata_value::{Map, Origin, Value};
 
 use super::playbooks::{Loader, MAX_DEPTH};
 use super::steps::{Keywords, Phase};
@@ -36,7 +36,7 @@ pub(super) struct PlayReader<'r, 'l> {
 }
 
 /// Where the reader is, with all that an entry there inherits.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct Position {
     /// The files that are being read, outermost first.
     pub files: Vec<String>,
@@ -75,19 +75,7 @@ pub(super) struct Role {
 
 impl Position {
     pub(super) fn of_play(file: &str, line: usize, conditions: Vec<Condition>) -> Self {
-        let files = vec![file.to_owned()];
-        Self {
-            files,
-            line,
-            scope: 0,
-            roles: Vec::new(),
-            conditions,
-            variables: Vec::new(),
-            parameters: Vec::new(),
-            is_dynamic: false,
-            is_guessed: false,
-            keywords: Keywords::default(),
-        }
+        Self { files: vec![file.to_owned()], line, conditions, ..Self::default() }
     }
 
     pub(super) fn in_phase(&self, phase: Phase) -> Self {
@@ -306,12 +294,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             return None;
         } else if self.uses_of_roles > MAX_USES {
             let message = format!("a play uses roles more than {MAX_USES} times");
-            self.loader.error(
-                &position.files[0],
-                strata_value::Origin::NONE,
-                &message,
-                "split the play",
-            );
+            self.refuse_play(position, &message);
             return None;
         }
         let owner = format!("role {name}").into();
@@ -331,6 +314,11 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             dependencies,
             directory,
         })
+    }
+
+    /// Reports that the play is beyond a limit.
+    pub(super) fn refuse_play(&mut self, position: &Position, message: &str) {
+        self.loader.error(&position.files[0], Origin::NONE, message, "split the play");
     }
 
     fn levels_in(

@@ -47,12 +47,7 @@ impl PlayReader<'_, '_> {
         }
         if self.effects.steps.len().max(self.files_read) > MAX_STEPS {
             let message = format!("a play has more than {MAX_STEPS} tasks or includes");
-            self.loader.error(
-                &position.files[0],
-                strata_value::Origin::NONE,
-                &message,
-                "split the play",
-            );
+            self.refuse_play(position, &message);
             return;
         }
         self.files_read += 1;

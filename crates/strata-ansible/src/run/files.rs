@@ -9,11 +9,11 @@ use strata_files::path::file_name;
 use strata_value::{Key, Map, Marks, Value};
 
 use super::TaskFailure;
-use super::lines::{Line, add_new, lines_of};
+use super::lines::{Line, lines_of};
 use super::walk::{Turn, Walk};
 use crate::discover::{files_below, is_jinja};
 use crate::jinja::record_pieces;
-use crate::jinja::{Page, Piece, Syntax, TemplateFile, is_template};
+use crate::jinja::{Page, Piece, Syntax, TemplateFile, add_new, is_template};
 use crate::plays::{Action, member};
 use crate::shape::{self, OR};
 
@@ -72,7 +72,7 @@ impl Walk<'_> {
             }
             return;
         };
-        turn.inputs.extend(self.tasks.project.inputs_of(name).into_iter().map(|(name, _)| name));
+        turn.inputs.extend(self.names_read_by(name));
         match self.sources(name, folder, &turn) {
             Ok(sources) => {
                 for (source, inside) in sources {
@@ -136,7 +136,6 @@ impl Walk<'_> {
     fn page_of_file(&mut self, source: &str, turn: &Turn) -> Page {
         let (step, store) = (self.step(), &self.tasks.project.layers.store);
         let path: Arc<str> = store.files.display(source).into();
-        let mut page = Page::default();
         let text = self.tasks.project.plain_text(source).filter(|_| !step.has_own_syntax());
         let Some(text) = text else {
             let bytes = store.files.read(source, MAX_BYTES).ok().flatten();
@@ -145,22 +144,12 @@ impl Walk<'_> {
             } else {
                 "its source is encrypted, large or no text"
             };
-            page.pieces.push(Piece::of_unknown_file(
-                &path,
-                1,
-                bytes.as_deref().unwrap_or_default(),
-                reason.to_owned(),
-            ));
-            return page;
+            let bytes = bytes.as_deref().unwrap_or_default();
+            return Page::of(Piece::of_unknown_file(&path, 1, bytes, reason.to_owned()));
         };
         if step.action == Action::Copy {
-            page.pieces.push(Piece {
-                text: text.to_string(),
-                file: path,
-                line: 1,
-                ..Piece::default()
-            });
-            return page;
+            let text = text.to_string();
+            return Page::of(Piece { text, file: path, line: 1, ..Piece::default() });
         }
         let (inner, syntax) = self.for_template(source, turn);
         let (file, syntax) = (TemplateFile { path, text }, syntax.unwrap_or(Syntax::OF_FILES));
@@ -202,9 +191,7 @@ impl Walk<'_> {
         };
         let (path, line) = self.place_of(written);
         if !is_template(text) {
-            let mut page = Page::default();
-            page.pieces.push(Piece { text: text.to_owned(), file: path, line, ..Piece::default() });
-            return page;
+            return Page::of(Piece { text: text.to_owned(), file: path, line, ..Piece::default() });
         }
         let file = TemplateFile { path, text: text.into() };
         self.with_evaluator(self.last(), turn, |it| it.page(&file, line, Syntax::OF_VALUES))
@@ -212,12 +199,9 @@ impl Walk<'_> {
 
     fn unknown_page(&self, written: &Value, reason: String) -> Page {
         let (path, line) = self.place_of(written);
-        let names =
-            self.tasks.project.inputs_of(written).into_iter().map(|(name, _)| name).collect();
+        let names = self.names_read_by(written);
         let source = crate::jinja::digest(written).to_le_bytes();
-        let mut page = Page::default();
-        page.pieces.push(Piece { names, ..Piece::of_unknown_file(&path, line, &source, reason) });
-        page
+        Page::of(Piece { names, ..Piece::of_unknown_file(&path, line, &source, reason) })
     }
 
     /// Returns the file of an argument, and the line on which its text starts.
@@ -295,6 +279,11 @@ impl Walk<'_> {
         });
     }
 
+    /// Returns the variables that the templates in a value name.
+    pub(super) fn names_read_by(&self, written: &Value) -> Vec<String> {
+        self.tasks.project.inputs_of(written).into_iter().map(|(name, _)| name).collect()
+    }
+
     /// Adds the variables of the host behind a loop's item, or behind one of the task's own `vars`.
     pub(super) fn add_indirect_inputs(&self, names: &mut Vec<String>, turn: &Turn) {
         let mut next = 0;
@@ -304,11 +293,9 @@ impl Walk<'_> {
                 add_new(names, inputs);
             }
             for level in self.step().variables.iter().flatten() {
-                let written = Key::known(&name).and_then(|key| level.layer.values.get(key));
-                for (input, _) in
-                    written.into_iter().flat_map(|value| self.tasks.project.inputs_of(value))
+                if let Some(written) = Key::known(&name).and_then(|key| level.layer.values.get(key))
                 {
-                    add_new(names, &[input]);
+                    add_new(names, &self.names_read_by(written));
                 }
             }
         }

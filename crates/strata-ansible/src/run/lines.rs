@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::jinja::{Piece, PieceKind};
+use crate::jinja::{Piece, PieceKind, add_new};
 
 const HIDDEN: &str = "(sensitive)";
 
@@ -79,13 +79,5 @@ impl Line {
     pub fn hide(&mut self) {
         self.secret = Some(self.identity.clone());
         self.shown = format!("{HIDDEN}\n");
-    }
-}
-
-pub(super) fn add_new(names: &mut Vec<String>, more: &[String]) {
-    for name in more {
-        if !names.contains(name) {
-            names.push(name.clone());
-        }
     }
 }

@@ -85,8 +85,7 @@ impl Walk<'_> {
                 *key,
                 if step.keywords.is_hidden { shown.marked(Marks::SENSITIVE) } else { shown },
             ));
-            let mut names: Vec<_> =
-                self.tasks.project.inputs_of(value).into_iter().map(|(name, _)| name).collect();
+            let mut names = self.names_read_by(value);
             self.add_indirect_inputs(&mut names, turn);
             inputs.push((*key, names));
         }

@@ -120,8 +120,7 @@ impl<'w> Walk<'w> {
         let step = self.chain[link];
         let Some((keyword, written)) = step.loop_keyword() else { return vec![outer.clone()] };
         let control = |name| member(member(&step.task, "loop_control")?, name)?.as_str();
-        let inputs: Vec<_> =
-            self.tasks.project.inputs_of(written).into_iter().map(|(name, _)| name).collect();
+        let inputs = self.names_read_by(written);
         let turn_with = |item: Binding, index: Binding| {
             let mut turn = outer.clone();
             let name = control("loop_var").unwrap_or("item").to_owned();

@@ -3,10 +3,10 @@
 use strata_codec::yaml::Flavor;
 use strata_codec::{Limits, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
-use strata_value::{Capsule, CapsuleData, Kind, Value};
+use strata_value::{Kind, Value};
 
 use super::extension;
-use crate::tagged::{UNSAFE, VAULT};
+use crate::tagged::{self, UNSAFE, VAULT};
 
 pub(crate) fn parse(source: &SourceFile, warnings: &mut Diagnostics) -> Result<Value, Diagnostics> {
     let mut json_errors = None;
@@ -33,10 +33,6 @@ pub(super) fn parse_yaml(
     Ok(document.value)
 }
 
-pub(crate) fn tagged(type_name: &'static str, text: &str) -> Value {
-    Value::capsule(Capsule { type_name, data: CapsuleData::Text(text.into()) })
-}
-
 /// Replaces the maps that stand for YAML's tags in JSON.
 fn with_tags(value: &Value) -> Value {
     let new = match value.kind() {
@@ -44,7 +40,7 @@ fn with_tags(value: &Value) -> Value {
         Kind::Map(map) => {
             for (key, tag) in [("__ansible_vault", VAULT), ("__ansible_unsafe", UNSAFE)] {
                 if let Some(text) = map.get(key.into()).and_then(Value::as_str) {
-                    return tagged(tag, text).at(value.origin());
+                    return tagged::new(tag, text).at(value.origin());
                 }
             }
             Value::map(map.map_values(|_, entry| with_tags(&entry.value)))
@@ -62,8 +58,7 @@ pub(super) fn is_sops(bytes: &[u8]) -> bool {
     }
     let file = SourceFile::without_place("", text.into());
     let Ok(root) = parse(&file, &mut Diagnostics::new()) else { return false };
-    let metadata = root.as_map().and_then(|root| root.get("sops".into())?.as_map());
-    metadata.is_some_and(|metadata| metadata.get("mac".into()).is_some())
+    root.member("sops").and_then(|metadata| metadata.member("mac")).is_some()
 }
 
 /// `checked` is the address of the last scalar. An alias has an earlier one, and is not reported again.

@@ -25,13 +25,6 @@ pub(crate) struct PlainText {
     has_byte_order_mark: bool,
 }
 
-/// The files that Ansible reads as INI.
-#[derive(Clone, Copy)]
-pub(crate) enum IniFile {
-    Config,
-    Inventory,
-}
-
 impl Text {
     /// Returns `None` if there is no such file.
     pub(super) fn read(store: &Store, path: &str) -> Result<Option<Self>, Diagnostics> {
@@ -75,15 +68,11 @@ impl PlainText {
         }
     }
 
-    /// Fails with `code` if Ansible's reader of INI refuses the encoding of the file.
-    pub(crate) fn check_encoding(&self, file: IniFile, code: Code) -> Result<(), Diagnostics> {
+    /// Fails with `code` and `message` if Ansible's reader of INI refuses the encoding of the file.
+    pub(crate) fn check_encoding(&self, code: Code, message: &str) -> Result<(), Diagnostics> {
         if !self.has_byte_order_mark {
             return Ok(());
         }
-        let message = match file {
-            IniFile::Config => "Ansible cannot read a byte order mark here",
-            IniFile::Inventory => "Ansible cannot read an INI inventory with a byte order mark",
-        };
         let error = Diagnostic::error(code, message).at(self.source.span(0..0), "");
         Err(error.hint("save the file as UTF-8 without one").into())
     }

@@ -37,18 +37,11 @@ pub(super) fn ternary(subject: &Value, arguments: &Arguments<'_, '_>) -> Outcome
 }
 
 impl Rendering<'_> {
-    /// Evaluates an element as a filter does that stops at a failure.
-    fn defined(&self, element: &Value) -> Outcome {
-        let value = self.evaluator.force(element);
-        special::raise(&value)?;
-        Ok(value)
-    }
-
     pub(in crate::jinja) fn entries(&self, map: &Map) -> Outcome<Vec<(Value, Value)>> {
         self.evaluator.budget.spend(map.len() as u64)?;
         let mut entries = Vec::with_capacity(map.len());
         for (key, value) in python::pairs(map) {
-            entries.push((key, self.defined(&value)?));
+            entries.push((key, self.evaluator.known(&value)?));
         }
         Ok(entries)
     }
@@ -82,7 +75,7 @@ impl Rendering<'_> {
             ("first" | "last", None) => special::new(special::UNDEFINED, name),
             _ => {
                 for element in &mut elements {
-                    *element = self.defined(element)?;
+                    *element = self.evaluator.known(element)?;
                 }
                 Value::list(elements)
             }

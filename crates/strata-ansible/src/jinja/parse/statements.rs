@@ -149,10 +149,7 @@ impl<'s> Lowering<'s> {
         let was_conditional = self.enter_frame()?;
         let outer_names = self.bound.len();
         let target = self.target(&node.target)?;
-        let condition = match &node.filter_expr {
-            Some(condition) => Some(self.expr(condition)?),
-            None => None,
-        };
+        let condition = node.filter_expr.as_ref().map(|it| self.expr(it)).transpose()?;
         self.bound.push("loop");
         let body = self.statements(&node.body)?;
         self.bound.truncate(outer_names);

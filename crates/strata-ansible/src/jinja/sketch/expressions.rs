@@ -8,6 +8,7 @@ use crate::jinja::parse::{Call, Callee, Expr};
 use crate::jinja::render::Rendering;
 use crate::jinja::special::{self, HOST, HOSTVARS, UNDEFINED, VARS};
 use crate::jinja::{Binding, Evaluator, filters, python};
+use crate::plays::members;
 use crate::shape::{self, HOLE, SYSTEM};
 
 /// These filters and methods give the same shape if they get the marks of a shape as text.
@@ -263,16 +264,11 @@ impl Evaluator<'_> {
     }
 
     pub(super) fn names_like(&self, host: Option<&str>, name: &str) -> Vec<Value> {
-        let names = match host {
-            _ if shape::is_exact(name) => return vec![Value::string(name)],
-            Some(host) => self.variables.find_of_host(host, name),
-            None => self.variables.find(name),
-        };
-        if let Binding::Final(names) = names {
-            crate::plays::members(Some(&names))
-        } else {
-            Vec::new()
+        if shape::is_exact(name) {
+            return vec![Value::string(name)];
         }
+        let Binding::Final(names) = self.variables.find_in(host, name) else { return Vec::new() };
+        members(Some(&names))
     }
 
     /// Stands for each element of a value that is not a known list. The variables of a host count only where they are read.
@@ -303,8 +299,7 @@ impl Evaluator<'_> {
                 (vec![self.member(all, subject)], key.first())
             }
             ("map", [_, all, key @ ..]) if is_hostvars(all) => {
-                let names =
-                    subject.as_seq().map_or_else(|| vec![subject.clone()], |it| it.to_vec());
+                let names = members(Some(subject));
                 (names.iter().map(|name| self.member(all, name)).collect(), key.first())
             }
             _ => {

@@ -254,10 +254,7 @@ impl Evaluator<'_> {
 
     /// Returns a variable of the own host or of another one.
     fn sketch_variable(&self, host: Option<&str>, name: &str) -> Value {
-        let binding = match host {
-            Some(host) => self.variables.find_of_host(host, name),
-            None => self.variables.find(name),
-        };
+        let binding = self.variables.find_in(host, name);
         if let Binding::Unknown(unknown) = &binding {
             self.note(&(host, name));
             for candidate in &unknown.candidates {
