@@ -17,11 +17,11 @@ use strata_terraform::{Host, Input, Item, has_module};
 use strata_value::Map;
 
 use crate::diff::account::{FileAccount, FoundChanges};
-use crate::diff::both_ok;
 use crate::diff::compare::{StackComparer, StackDifferences};
 use crate::diff::hiding::{self, SecretInputs};
 use crate::diff::plan::LoadRecipe;
 use crate::diff::side::EvaluatedSide;
+use crate::diff::{both_ok, lock};
 use crate::fetched::{CachedPackages, ModuleNotes};
 use crate::stacks::StackSite;
 
@@ -127,10 +127,17 @@ impl Stack {
         let changed_reads = Some(&account.changed_reads());
         let sources = &self.sources;
         let comparer = StackComparer { changed_reads, request, sources, has_site: false };
-        let found = comparer.compare(&sides);
+        let mut found = comparer.compare(&sides);
         let is_equal = found.changes.is_empty() && found.fallback.is_empty();
-        let verdicts =
+        let mut verdicts =
             account.verdicts(if is_equal { FoundChanges::None } else { FoundChanges::Planned });
+        let of_providers = lock::compare(OldAndNew::same(&name), revisions, sources, &mut verdicts);
+        // The fallback counts only if there is no other change, so the providers must not displace it.
+        if found.changes.is_empty() {
+            found.fallback.extend(of_providers);
+        } else {
+            found.changes.extend(of_providers);
+        }
         let mut ledger = Ledger::of_changes(&revisions.changes, &[&name]);
         verdicts.enter(&mut ledger);
         let names = revisions.names.clone();

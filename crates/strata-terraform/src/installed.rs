@@ -84,9 +84,14 @@ fn short_source(mut source: &str) -> String {
 /// Reads `.terraform.lock.hcl`, and returns the version of each provider. Returns `None` if it is not valid.
 pub fn locked_versions(file: &std::sync::Arc<SourceFile>) -> Option<Map> {
     let read = with_body(file, |body| {
-        let providers = body.partial_content(&Schema::new().block("provider", ["source"])).0;
+        // Terraform ignores the blocks `module`, and refuses anything else.
+        let schema = Schema::new().block("provider", ["source"]).block("module", ["path"]);
+        let (locks, errors) = body.content(&schema);
+        if !errors.is_empty() {
+            return None;
+        }
         let mut versions = Vec::new();
-        for block in &providers.blocks {
+        for block in locks.blocks.iter().filter(|block| block.block_type == "provider") {
             let (content, ..) = block.body.partial_content(&Schema::new().optional("version"));
             let version = constant(content.attribute("version")?.expression?, file).ok()?;
             versions.push((Key::new(&short_source(&block.labels.first()?.value)), version.value));

@@ -221,6 +221,21 @@ fn settings_show_their_values() {
 }
 
 #[test]
+fn one_module_shows_the_versions_of_its_providers() {
+    let Some(site) = stacks(
+        r#"rm -rf ./*; put main.tf 'output "a" { value = 1 }'
+        put .terraform.lock.hcl 'provider "registry.opentofu.org/hashicorp/aws" {' 'version = "5.1.0"' 'hashes = ["h1:a"]' '}'"#,
+    ) else {
+        return;
+    };
+    has(&site.diff_after(4, "sed -i s/5.1/6.0/ .terraform.lock.hcl"), r#""5.1.0" → "6.0.0""#);
+    let text = site.diff_after(4, "sed -i s/5.1/6.0/ .terraform.lock.hcl; sed -i s/1/2/ main.tf");
+    has(&text, r#""5.1.0" → "6.0.0""#);
+    has(&text, "1 → 2");
+    site.diff_after(0, "sed -i s/h1:a/h1:b/ .terraform.lock.hcl");
+}
+
+#[test]
 fn a_nested_block_shows_what_changes_inside_it() {
     let Some(site) = stacks(
         r#"put one/main.tf 'resource "k8s_pod" "a" {' 'spec {' 'limits { memory = "2Gi" }' '}' \

@@ -8,13 +8,13 @@ use std::convert::Infallible;
 use std::path::Path;
 
 use strata_diagnostics::{Diagnostics, SourceMap, first_of};
-use strata_files::path::{self, PathExt as _, below};
-use strata_files::{Contents, DiffSide, Files, OldAndNew};
+use strata_files::path::{PathExt as _, below};
+use strata_files::{DiffSide, OldAndNew};
 use strata_site::State;
-use strata_site::diff::{Change, Diff, Evidence, Kind, Role, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Kind, Role, WHOLE_HOST};
 use strata_site::secrets::SecretTexts;
 use strata_terraform::stacks::{Checkout, StackDefinition};
-use strata_terraform::{Footprint, is_same_code, locked_versions};
+use strata_terraform::{Footprint, is_same_code};
 use strata_value::Value;
 
 use super::account::{FileAccount, FoundChanges};
@@ -22,13 +22,13 @@ use super::changed::Way;
 use super::compare::{StackComparer, StackDifferences};
 use super::moved::changes_of_move;
 use super::outcome::StackOutcome;
-use super::paths::{LOCK_FILE, aliases, has_extension, is_terraform_file};
+use super::paths::{aliases, has_extension, is_terraform_file};
 use super::plan::LoadRecipe;
 use super::revisions::DiffContext;
 use super::side::{EvaluatedSide, SideRecipe, all_items, all_units, has_unread_code};
 use super::unseen::may_read_unseen;
 use super::verdicts::FileVerdicts;
-use super::{both_ok, gaps, hiding};
+use super::{both_ok, gaps, hiding, lock};
 use crate::StackChanges;
 use crate::fetched::ModuleNotes;
 
@@ -325,38 +325,13 @@ impl StackPair<'_> {
         Some(LoadRecipe::of_stack(stack, checkout))
     }
 
-    /// Compares the versions of providers in the lock file, if it has changed, and marks the file as compared.
-    ///
-    /// The rest of the file only verifies the downloads.
     fn compare_lock_files(&self, verdicts: &mut FileVerdicts) -> Vec<Change> {
         let DiffContext { site, revisions, sources, .. } = self.context;
         let Some(stack) = self.stacks.new else { return Vec::new() };
-        let lock_files = self.stacks.map(|own| {
-            site.repository.locate(&path::join(&own.unwrap_or(stack).directory, LOCK_FILE))
-        });
-        let files = revisions.files();
-        let identities = DiffSide::BOTH.map(|side| files[side].identity(&lock_files[side]));
-        if !verdicts.files.iter().any(|file| identities.contains(&file.path)) {
-            return Vec::new();
-        }
-        let versions = DiffSide::BOTH
-            .map(|side| read_locked_versions(&*files[side], &lock_files[side], sources));
-        let [Some(old), Some(new)] = &versions else { return Vec::new() };
-        for verdict in &mut verdicts.files {
-            if identities.contains(&verdict.path) {
-                verdict.result = Ok(Evidence::Compared);
-            }
-        }
-        Change::between("locked_providers", OldAndNew { old, new }, OldAndNew::same(sources))
+        let directories =
+            self.stacks.map(|own| site.repository.locate(&own.unwrap_or(stack).directory));
+        lock::compare(directories.as_ref().map(String::as_str), revisions, sources, verdicts)
     }
-}
-
-/// Reads the version of each provider. A missing lock file counts as empty, and an invalid one gives `None`.
-fn read_locked_versions(files: &dyn Files, lock_file: &str, sources: &SourceMap) -> Option<State> {
-    let contents = files.read(lock_file, u64::MAX).ok()?;
-    let text = String::from_utf8(contents.map_or_else(Vec::new, Contents::into_vec)).ok()?;
-    let versions = locked_versions(&sources.add(lock_file, text.into()))?;
-    Some(State::Value(Value::object(versions)))
 }
 
 /// Whether a change is in a variable or a local of the root module, which a plan does not show.
