@@ -47,6 +47,16 @@ fn each_revision_has_the_hosts_of_its_own_facts() {
 }
 
 #[test]
+fn data_that_no_level_names_rules_out_the_all_clear_from_any_directory() {
+    let Some(site) = Scratch::with(&["git"]) else { return };
+    site.run(
+        "put data/other/a.yaml 'unrelated: 1'; (cd ..; commit); sed -i s/1/2/ data/other/a.yaml",
+    );
+    site.says(1, "strata diff", "data/other/a.yaml` was not read");
+    site.says(1, "cd data; strata diff", "data/other/a.yaml` was not read");
+}
+
+#[test]
 fn it_works_below_the_site_in_a_subdirectory_of_the_repository() {
     let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("strata init; (cd ..; commit); git mv data/roles/web.yaml data/roles/Web.yaml");
