@@ -1,4 +1,4 @@
-//! The resources of a host, as tests see them.
+//! The resources of a host, as `strata test` sees them.
 
 use strata_apply::{defaults_of, with_health_check_defaults};
 use strata_diagnostics::Diagnostics;
@@ -12,7 +12,7 @@ use crate::catalog::{
     Compiled, CompiledResource, DEPENDS_ON, OUTPUT, OUTPUT_VALUE, compile, configuration_of,
 };
 
-/// The id of a resource starts with `TYPE.` or `module.`.
+/// The id of a resource starts with `TYPE.` or `module.`, unlike Puppet's `File[a.b]` or HCL's `resource.file.a`.
 pub(crate) const RESOURCE_SYNTAX: ResourceSyntax = ResourceSyntax {
     example: "service.nginx",
     id_of: |text| {

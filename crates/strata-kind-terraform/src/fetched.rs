@@ -138,7 +138,7 @@ impl ModuleNotes {
                 notes.unread.insert(call.source.package.to_string());
             }
         }
-        // Without its template, a generated unit shows only its `values` and `root.hcl`.
+        // Terragrunt may generate a stack from a remote template. Without that, only its `values` and `root.hcl` are compared.
         notes.unread.extend(unread_packages(sides.new.plan.template_calls()));
         for call in old_calls.iter().chain(new_calls) {
             if let Some((version, is_pinned)) = &call.read

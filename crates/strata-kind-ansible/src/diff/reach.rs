@@ -2,7 +2,7 @@
 //!
 //! `strata-ansible` compares the tasks of a host, and names the *causes* of their differences: changed files, and inputs
 //! such as `groups`. This file turns each cause into a change of the host, and tells the ledger how far the host was
-//! compared. The *identity* of a file is its path with all links resolved.
+//! compared. The *identity* of a file is its path with all links resolved. A *scope* is one play, or one use of a role.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -81,7 +81,7 @@ impl Reach<'_, '_> {
         let mut evidence = self.evidence(run, found);
         let encrypted = self.encrypted_files_of(host);
         if !encrypted.is_empty() {
-            // An encrypted file may set any variable, so the doubt about that file replaces all other doubts.
+            // An encrypted file may set any variable, so drop the doubtful changes, and add one for that file.
             causes.retain(|(_, change)| change.edit.doubt.is_none());
             found.changes.retain(|change| change.edit.doubt.is_none());
             found.is_of_all_scopes = true;

@@ -48,7 +48,8 @@ impl ProjectSite {
             own.enter_in(&mut ledger, fleets.as_ref().map(|fleet| &**fleet as &dyn AnyFleet));
         }
         site.account_for_host_files(sides, None, &mut ledger)?;
-        // Only a root module has a name for its hosts. A CCM manifest has none, and refuses `prune`.
+        // Hosts record what they manage under the project's name, so a new name changes what a prune takes.
+        // A CCM manifest has no such name.
         if self.configuration().is_some()
             && let Some(setting) =
                 changed_identity(sides.settings.as_ref().map(Option::as_ref), &self.home)
@@ -93,12 +94,13 @@ impl ProjectSite {
         Err(noted)
     }
 
-    /// Returns the project that the site file of a revision names. The change may be to name another manifest, or the first one.
+    /// Returns the project that the site file of a revision names. The two revisions may name different manifests, or none.
     fn project_of_revision(&self, site: &OpenSite, settings: Option<&Settings>) -> SiteProject {
         let Some(settings) = settings else { return self.project.clone() };
         if let Some(project) = Project::named_in(settings) {
             return SiteProject::Named(project.clone());
         }
+        // Unless the command line names a manifest, this revision had only the root module.
         match self.configuration() {
             Some(root_module) if site.options.tree.data_hierarchy.is_none() => {
                 SiteProject::WithoutLayers(root_module.to_owned())

@@ -25,7 +25,7 @@ impl Fleet {
     }
 }
 
-/// Like [`Fleet::merging_call`], but parses only the files that have the last segment of the key.
+/// Like [`Fleet::merging_call`], but parses only the files that have the part of the key after its last `::`.
 pub(super) fn merging_call(tree: &Tree, key: &LookupKey) -> Option<Call> {
     let root = key.root().to_string();
     let word = root.rsplit("::").next()?.to_ascii_lowercase();

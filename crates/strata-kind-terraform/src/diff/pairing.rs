@@ -122,7 +122,7 @@ fn is_changed_and_unlisted(
     if !is_root_listed {
         return changed.touches(guess, &survey.reach(guess));
     }
-    // A new file may give a variable of `get_env` a value that no listed variant has.
+    // A unit has one *variant* for each value of `get_env`. A new file may bring a value that no listed variant has.
     let is_same_variant = |stack: &StackDefinition| {
         stack.directory == guess.directory
             && (stack.environment.is_empty() || stack.environment == guess.environment)

@@ -118,6 +118,7 @@ impl StackSite {
         let likely_stacks = found.new.stacks.len();
         notes.extend(self.add_missing_stacks(&mut found, &surveys.new, &listings.new, changed)?);
         let mut examples = BTreeSet::new();
+        // A guess leaves out only examples and tests, so the stacks that were just appended to it are such.
         if found.new.is_guessed {
             let added = &found.new.stacks[likely_stacks..];
             examples.extend(added.iter().map(|stack| stack.name.clone()));
@@ -173,10 +174,12 @@ impl DiffContext<'_> {
     fn compare(&self, mut notes: Diagnostics) -> Result<SiteDiff, Diagnostics> {
         let Self { site, select, sources, revisions, changed, surveys, all, .. } = *self;
 
+        // Step 2.
         let reach = CombinedReach::of(all);
         let affected = changed.reached_stacks(all, &reach.module_directories, &surveys.new);
         let selected = selected_among(all, select, &site.repository, sources)?;
 
+        // Steps 3 and 4.
         let mut outcomes = self.compare_stacks(&selected, &affected);
         let between = BetweenStacks { context: self, all, loaded: OldAndNew::default() };
         between.add_errors(&affected, &mut outcomes);
@@ -197,6 +200,7 @@ impl DiffContext<'_> {
         }
         notes.extend(assumptions.notes());
 
+        // Step 5. A file is unplanned if it may need a plan, but neither belongs to a stack nor has put one in doubt.
         let names: Vec<_> = selected.iter().map(|paired| paired.name).collect();
         let mut ledger = Ledger::of_changes(&revisions.changes, &names);
         let unplanned = &coverage::enter_files(self, &reach, &mut ledger) - &explained;
@@ -302,7 +306,7 @@ impl DiffContext<'_> {
         }
     }
 
-    /// Lets the caller check that the keys of `--key` exist. Evaluates one stack after another, until it has seen all keys.
+    /// Shows the filter of `--key` the addresses of one stack after another, until each of its keys has matched one.
     fn offer_addresses(&self, selected: &[&PairedStack<'_>]) {
         let Some(awaits_key) = self.request.awaits_key else { return };
         for paired in selected {
@@ -314,7 +318,7 @@ impl DiffContext<'_> {
 
     /// Adds the doubts of step 4. `outcomes` is in the order of all stacks.
     ///
-    /// Returns the changed variable files that have put a stack in doubt, and so are no longer without a stack.
+    /// Returns the changed variable files that belong to no stack, but have now put one in doubt.
     fn add_doubts(
         &self,
         between: &BetweenStacks<'_>,
@@ -395,7 +399,7 @@ struct Assumptions {
     environment_variables: BTreeSet<String>,
     /// Whether a unit has taken its local module, although an unknown condition chooses the source.
     has_assumed_source: bool,
-    /// The changed files that are taken to be for another environment than the `units_with_twins` have. See `twins`.
+    /// The changed files that the `units_with_twins` are taken not to read. A *twin* is the same unit in another environment.
     files_of_twins: BTreeSet<String>,
     units_with_twins: BTreeSet<String>,
 }

@@ -5,6 +5,7 @@
 //! * Both enter only the installed or fetched modules that both have. Otherwise, all of a module would seem to come or go.
 //! * The new side is evaluated first. To save time, the old side borrows from it the items of the blocks that no
 //!   difference can reach. If that holds for every block, neither side evaluates any.
+//!
 //! Each step of the evaluation adds one concern, and calls the next:
 //!
 //! 1. `evaluate_both` and `evaluate_reached` start the trail, and `of_recipes` gives both recipes the same options.

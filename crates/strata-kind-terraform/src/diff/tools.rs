@@ -70,7 +70,7 @@ struct PlanRun<'p> {
     tool: &'static str,
     /// The directory of the stack, from the working directory.
     directory: String,
-    /// The variable files from the root module, where `tofu` looks for them.
+    /// The variable files relative to the root module, where `tofu` looks for them.
     var_files: Vec<String>,
     /// The directory in which `terragrunt stack generate` makes the unit, from the working directory.
     generate_in: Option<String>,

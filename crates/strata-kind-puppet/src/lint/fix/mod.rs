@@ -26,7 +26,7 @@ struct Intent<'a> {
     becomes: Option<Key>,
 }
 
-/// Applies the fixes of findings in memory. Lint the result again until nothing changes.
+/// Applies the fixes of findings in memory. The caller lints the result again until nothing changes.
 ///
 /// It leaves out a fix that would change other data or an external module, and a file that no longer
 /// has the contents that were linted. Their findings remain.

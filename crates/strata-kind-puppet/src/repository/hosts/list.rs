@@ -5,7 +5,7 @@
 //! db1.example.com:
 //! ```
 //!
-//! Each entry becomes a [sample](Sample::listed). The list replaces the samples from the names in the repository.
+//! Each entry becomes a [sample](Sample::listed). The list replaces the samples that data files and node definitions suggest.
 
 use std::path::PathBuf;
 use std::sync::Arc;

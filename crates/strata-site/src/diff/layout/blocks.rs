@@ -97,7 +97,7 @@ impl TreeBuilder<'_> {
         let inputs_node = self.take_inputs_of_new_stack(&mut items, &first_section.hosts);
         let mut nodes = self.change_nodes(items, &first_section.hosts);
         sort_and_rank(&mut nodes);
-        // For other sites, the keys go first. In a stack, what is destroyed matters more than any variable.
+        // In any site but Terraform, the keys go first. In a stack, what is destroyed matters more than any variable.
         if self.options.compared == Compared::Sites {
             put_keys_first(&mut nodes);
         }

@@ -1,7 +1,7 @@
 //! Keeps the error of a typical host from counting as new, if the change is not to blame for it.
 //!
-//! A typical host has assumed facts, and these can cause errors that real hosts do not have. Suppose that all nodes
-//! of `role::db` have such an error, and that a change adds one more. The new node then inherits an old error.
+//! A typical host is a sample with assumed facts, which can cause errors that real hosts do not have. Suppose that all samples
+//! of `role::db` have such an error, and that a change adds one more. The new sample then inherits an old error.
 //!
 //! A *named* sample is one real host, with its own data. Any other sample is made up for a kind of host.
 
@@ -17,7 +17,7 @@ use crate::diff::catalogs::host::errors::{ErrorTrend, is_of_unlisted_code};
 /// The errors that typical hosts have on the old side, and the classes that work on the new side.
 #[derive(Default)]
 pub(super) struct OldErrors {
-    /// The key is the doubt that a change would have if the error were new.
+    /// A change reports an error in the text of its doubt, so that text identifies the error here.
     by_doubt: HashMap<String, OldError>,
     /// The classes of the named samples that compile on the new side.
     working_classes: HashSet<String>,
@@ -44,7 +44,7 @@ impl OldErrors {
         }
     }
 
-    /// Drops the old errors among the changes of resources, or lowers their risk. `fleet` is the new side.
+    /// Drops the errors for which the change is not to blame, or lowers their risk. `fleet` is the new side.
     pub(super) fn excuse(&self, fleet: &Fleet, groups: &mut Vec<Group>) {
         let mut new_or_retired: HashSet<HostId> = HashSet::new();
         for group in groups.iter() {
@@ -53,13 +53,14 @@ impl OldErrors {
             }
         }
         for Group { hosts, changes } in groups.iter_mut() {
+            // A module that other hosts lack too says nothing about a host that comes or goes.
             if hosts.iter().all(|host| new_or_retired.contains(host)) {
                 changes
                     .retain(|change| !self.find(change).is_some_and(|old| old.only_lacks_module));
             }
             let is_named = hosts.iter().any(|host| fleet.typical_hosts[*host as usize].is_named());
             // A sample that is made up for a role has the name of that class. If the class works for a named
-            // sample, the made-up one only lacks the data of a real host.
+            // sample, the made-up one only lacks the data of a real host, and none of its errors is a risk.
             let mut names = hosts.iter().map(|host| host_name(&fleet.facts[*host as usize]));
             let only_lacks_data = names.all(|name| self.working_classes.contains(name));
             for change in changes {
