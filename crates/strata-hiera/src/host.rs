@@ -9,6 +9,7 @@ use strata_value::{Key, Map, Value};
 use crate::error::Outcome;
 use crate::hierarchy::Providers;
 use crate::index::Index;
+use crate::lookup::invocation::Invocation;
 use crate::lookup_options::OptionsCache;
 use crate::warnings::Warnings;
 use crate::{MapScope, Scope, Tree, UnknownLevel};
@@ -70,22 +71,24 @@ impl<'t> Host<'t> {
     /// and [unknown levels](Self::unknown_levels). Custom `lookup_key` and `data_dig` backends
     /// cannot be listed and cause a warning.
     pub fn keys(&self) -> Result<Vec<LookupKey>, Report> {
-        self.report(self.all_keys())
+        self.report(self.tree.modules().and_then(|modules| self.keys_of_layers(modules)))
     }
 
     /// Like [`Self::keys`], but only for the layers that `key` is searched in. Useful for suggestions.
     pub fn sibling_keys(&self, key: &LookupKey) -> Result<Vec<LookupKey>, Report> {
-        self.report(self.keys_in_layers_of(key))
+        self.report(self.keys_of_layers(key.module().map(str::to_owned)))
     }
 
     /// Returns the merged `lookup_options` of the global layer, the environment and the key's module.
     pub fn lookup_options(&self, key: &LookupKey) -> Result<Map, Report> {
-        self.report(self.visible_options(key))
+        let options = self.report(self.merged_options(key.module(), &mut Invocation::default()))?;
+        Ok(options.unwrap_or_default())
     }
 
     /// Returns the name or pattern of the `lookup_options` entry that applies to a key.
     pub fn options_entry(&self, key: &LookupKey) -> Result<Option<Key>, Report> {
-        self.report(self.matching_entry(key))
+        let options = self.report(self.options_of(key, &mut Invocation::default()))?;
+        Ok(options.map(|options| options.pattern))
     }
 
     /// Lists the levels whose data is unknown for this host, in search order.

@@ -42,8 +42,7 @@ impl Warnings {
 
     pub(crate) fn take(&mut self) -> Diagnostics {
         let taken = std::mem::take(self);
-        let mut all = Diagnostics::new();
-        all.extend(taken.kept.into_values().flatten());
+        let mut all: Diagnostics = taken.kept.into_values().flatten().collect();
         all.extend(taken.missing.into_values().map(|Missing { warning, uses }| {
             match uses.len().saturating_sub(1) {
                 0 => warning,

@@ -126,10 +126,7 @@ impl Functions {
             }
             FunctionKind::Hiera3Backend => None,
         };
-        found.or_else(|| {
-            let (kind, backend) = built_in(name)?;
-            (kind == wanted.kind).then_some(backend)
-        })
+        found.or_else(|| built_in(wanted.kind, name))
     }
 
     /// Returns an error if the name looks like a typo rather than a third-party function.
@@ -188,7 +185,7 @@ const BUILT_IN: [(FunctionKind, &str); 4] = [
     (FunctionKind::LookupKey, "eyaml_lookup_key"),
 ];
 
-fn built_in(name: &str) -> Option<(FunctionKind, Backend)> {
+fn built_in(kind: FunctionKind, name: &str) -> Option<Backend> {
     let backend = match name {
         "yaml_data" => Backend::File(Format::Yaml),
         "json_data" => Backend::File(Format::Json),
@@ -196,8 +193,7 @@ fn built_in(name: &str) -> Option<(FunctionKind, Backend)> {
         "eyaml_lookup_key" => Backend::Eyaml,
         _ => return None,
     };
-    let (kind, _) = BUILT_IN.into_iter().find(|(_, known)| *known == name)?;
-    Some((kind, backend))
+    BUILT_IN.contains(&(kind, name)).then_some(backend)
 }
 
 /// Most backends share their ending, which alone would make `sops_lookup_key` a typo of `eyaml_lookup_key`.

@@ -113,9 +113,8 @@ pub(super) fn confined_to(options: &Map) -> Option<Regex> {
 
 impl Host<'_> {
     pub(crate) fn find_unknown_levels(&self) -> Result<Vec<UnknownLevel>, Diagnostics> {
-        let modules = self.tree.modules()?.into_iter().map(Layer::Module);
         let mut unknown = Vec::new();
-        for layer in [Layer::Global, Layer::Environment].into_iter().chain(modules) {
+        for layer in self.tree.layers()? {
             let Some(provider) = self.provider(&layer, &mut Invocation::default())? else {
                 continue;
             };

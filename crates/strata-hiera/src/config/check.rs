@@ -51,36 +51,35 @@ impl<'a> Struct<'a> {
 
     /// Reads a non-empty string.
     pub(super) fn text(&self, key: &str, diagnostics: &mut Errors) -> Option<Template> {
-        let entry = self.entry(key)?;
-        let text = non_empty(&entry.value);
-        if text.is_none() {
-            diagnostics.push(self.mismatch(key, &entry.value, "a non-empty string"));
-        }
-        text
+        self.read(key, "a non-empty string", diagnostics, non_empty)
     }
 
     /// Reads a non-empty list of non-empty strings.
     pub(super) fn texts(&self, key: &str, diagnostics: &mut Errors) -> Option<Vec<Template>> {
-        let entry = self.entry(key)?;
-        let texts = match entry.value.kind() {
-            ValueKind::List(list) if !list.is_empty() => {
-                list.iter().map(non_empty).collect::<Option<Vec<_>>>()
-            }
+        self.read(key, "a list of non-empty strings", diagnostics, |value| match value.kind() {
+            ValueKind::List(list) if !list.is_empty() => list.iter().map(non_empty).collect(),
             _ => None,
-        };
-        if texts.is_none() {
-            diagnostics.push(self.mismatch(key, &entry.value, "a list of non-empty strings"));
-        }
-        texts
+        })
     }
 
     pub(super) fn map(&self, key: &str, diagnostics: &mut Errors) -> Option<&'a Map> {
-        let entry = self.entry(key)?;
-        let map = entry.value.as_map();
-        if map.is_none() {
-            diagnostics.push(self.mismatch(key, &entry.value, "a map"));
+        self.read(key, "a map", diagnostics, Value::as_map)
+    }
+
+    /// Converts the value of a key, and reports one that is not what is `wanted`.
+    fn read<T>(
+        &self,
+        key: &str,
+        wanted: &str,
+        diagnostics: &mut Errors,
+        convert: fn(&'a Value) -> Option<T>,
+    ) -> Option<T> {
+        let value = &self.entry(key)?.value;
+        let converted = convert(value);
+        if converted.is_none() {
+            diagnostics.push(self.mismatch(key, value, wanted));
         }
-        map
+        converted
     }
 
     pub(super) fn maps(
@@ -113,7 +112,7 @@ impl<'a> Struct<'a> {
     }
 }
 
-fn non_empty(value: &Value) -> Option<Template> {
+pub(super) fn non_empty(value: &Value) -> Option<Template> {
     match value.kind() {
         ValueKind::String(text) if !text.is_empty() => {
             Some(Template { text: ArcStr::clone(text), origin: value.origin() })

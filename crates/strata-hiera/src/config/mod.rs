@@ -141,14 +141,22 @@ impl Config {
     /// The fallback for a missing `hiera.yaml`: a single level, `common.yaml`.
     pub(crate) fn built_in(root: &str) -> Self {
         Self {
-            path: None,
+            datadir: join(root, "data").into(),
+            hierarchy: v5::default_hierarchy(root),
+            ..Self::without_levels(None, root, 5, Origin::NONE)
+        }
+    }
+
+    fn without_levels(path: Option<&str>, root: &str, version: u8, version_at: Origin) -> Self {
+        Self {
+            path: path.map(str::to_owned),
             root: root.to_owned(),
             warnings: Vec::new(),
             relocation_note: None,
-            version: 5,
-            version_at: Origin::NONE,
-            datadir: join(root, "data").into(),
-            hierarchy: v5::default_hierarchy(root),
+            version,
+            version_at,
+            datadir: ArcStr::new(),
+            hierarchy: Vec::new(),
             default_hierarchy: None,
             plan_hierarchy: Vec::new(),
             merge_behavior: None,
@@ -171,21 +179,16 @@ impl Config {
             && matches!(version, 3..=5)
             && !matches!(value.kind(), ValueKind::Int(_) | ValueKind::Null)
         {
-            return Err(error(Kind::Config, "`version` must be an integer")
-                .at(span(at), format!("this is {}", value.kind_phrase()))
-                .hint(format!("write `version: {version}`"))
-                .into());
+            return Err(not_an_integer(value, version));
         }
-        match (version, at) {
-            (5, at) => v5::read(path, root, map, at, layer),
-            (4, at) => v4::read(path, root, map, at, layer),
-            (3, at) => v3::read(path, root, map, at.or(document.origin())),
-            (other, at) => {
-                Err(error(Kind::Config, format!("unsupported configuration version {other}"))
-                    .at(span(at), "")
-                    .hint("write `version: 5`")
-                    .into())
-            }
+        match version {
+            5 => v5::read(path, root, map, at, layer),
+            4 => v4::read(path, root, map, at, layer),
+            3 => v3::read(path, root, map, at.or(document.origin())),
+            other => Err(error(Kind::Config, format!("unsupported configuration version {other}"))
+                .at(span(at), "")
+                .hint("write `version: 5`")
+                .into()),
         }
     }
 }
@@ -215,14 +218,16 @@ fn version(map: &Map) -> Outcome<(i64, Origin)> {
         ValueKind::Int(n) => n,
         ValueKind::Float(n) if n.is_finite() => n.trunc() as i64,
         ValueKind::String(text) => leading_integer(text),
-        _ => {
-            return Err(error(Kind::Config, "`version` must be an integer")
-                .at(span(value.origin()), format!("this is {}", value.kind_phrase()))
-                .hint("write `version: 5`")
-                .into());
-        }
+        _ => return Err(not_an_integer(value, 5)),
     };
     Ok((number, value.origin()))
+}
+
+fn not_an_integer(version: &Value, meant: i64) -> Diagnostics {
+    error(Kind::Config, "`version` must be an integer")
+        .at(span(version.origin()), format!("this is {}", version.kind_phrase()))
+        .hint(format!("write `version: {meant}`"))
+        .into()
 }
 
 fn leading_integer(text: &str) -> i64 {
@@ -263,8 +268,11 @@ fn into_result<T>(value: T, diagnostics: Vec<Diagnostic>) -> Outcome<T> {
     if diagnostics.is_empty() {
         return Ok(value);
     }
-    let mut all = Diagnostics::new();
-    all.extend(diagnostics);
+    let mut all = Diagnostics::from_iter(diagnostics);
     all.sort();
     Err(all)
+}
+
+fn built_in(text: &str) -> Template {
+    Template { text: text.into(), origin: Origin::NONE }
 }

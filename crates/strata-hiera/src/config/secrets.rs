@@ -13,7 +13,7 @@ use super::{v3, v5};
 /// A list of levels rules out a data file passed by accident. Credentials can appear in backend
 /// options, in URIs, or under a misindented option that became an unknown key.
 pub(crate) fn is_quotable(document: &Value) -> bool {
-    let levels = document.as_map().and_then(|map| map.get("hierarchy".into()));
+    let levels = document.member("hierarchy");
     levels.is_some_and(|levels| levels.as_seq().is_some()) && is_public(document, is_setting)
 }
 

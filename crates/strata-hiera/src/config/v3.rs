@@ -3,12 +3,13 @@
 //! Each backend becomes one level with all the hierarchy's paths. `merge_behavior` only affects
 //! the function `hiera_hash`.
 
-use arcstr::ArcStr;
 use strata_codec::span;
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
-use super::check::{Errors, Struct};
-use super::{Config, Entry, FunctionKind, FunctionName, Locations, Template, into_result};
+use super::check::{Errors, Struct, non_empty};
+use super::{
+    Config, Entry, FunctionKind, FunctionName, Locations, Template, built_in, into_result,
+};
 use crate::error::{Kind, Outcome, error};
 
 pub(super) const KNOWN: [&str; 6] =
@@ -37,17 +38,9 @@ pub(super) fn read(path: &str, root: &str, map: &Map, version_at: Origin) -> Out
     }
     super::check_names(entries.iter().map(|entry| entry.name.clone()), &mut diagnostics);
     let config = Config {
-        path: Some(path.to_owned()),
-        root: root.to_owned(),
-        warnings: Vec::new(),
-        relocation_note: None,
-        version: 3,
-        version_at,
-        datadir: ArcStr::new(),
         hierarchy: entries,
-        default_hierarchy: None,
-        plan_hierarchy: Vec::new(),
         merge_behavior: merge_behavior(map),
+        ..Config::without_levels(Some(path), root, 3, version_at)
     };
     into_result(config, diagnostics)
 }
@@ -67,20 +60,12 @@ fn merge_behavior(map: &Map) -> Option<Value> {
 
 /// Reads a string or a list of strings. A missing or null value gives `absent`.
 fn one_or_many(map: &Map, key: &str, absent: &[&str], diagnostics: &mut Errors) -> Vec<Template> {
-    let built_in = || {
-        absent.iter().map(|text| Template { text: (*text).into(), origin: Origin::NONE }).collect()
-    };
-    let Some(value) = map.get(Key::new(key)) else { return built_in() };
-    let text = |value: &Value| match value.kind() {
-        ValueKind::String(text) if !text.is_empty() => {
-            Some(Template { text: text.clone(), origin: value.origin() })
-        }
-        _ => None,
-    };
+    let defaults = || absent.iter().copied().map(built_in).collect();
+    let Some(value) = map.get(Key::new(key)) else { return defaults() };
     let texts = match value.kind() {
-        ValueKind::Null => return built_in(),
-        ValueKind::List(list) => list.iter().map(text).collect::<Option<Vec<_>>>(),
-        _ => text(value).map(|text| vec![text]),
+        ValueKind::Null => return defaults(),
+        ValueKind::List(list) => list.iter().map(non_empty).collect::<Option<Vec<_>>>(),
+        _ => non_empty(value).map(|text| vec![text]),
     };
     texts.unwrap_or_else(|| {
         let message = format!("`{key}` in the configuration must be a string or a list of strings");

@@ -7,8 +7,8 @@ use strata_value::{Map, Origin};
 
 use super::check::{Errors, Struct};
 use super::{
-    Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, into_result,
-    wrong_layer,
+    Config, Entry, FunctionKind, FunctionName, Locations, Template, built_in, check_names,
+    into_result, wrong_layer,
 };
 use crate::error::{Kind, Outcome, error};
 
@@ -51,17 +51,9 @@ pub(super) fn read(
     };
     check_names(hierarchy.iter().map(|entry| entry.name.clone()), &mut diagnostics);
     let config = Config {
-        path: Some(path.to_owned()),
-        root: root.to_owned(),
-        warnings: Vec::new(),
-        relocation_note: None,
-        version: 4,
-        version_at,
         datadir: join(root, &datadir.text).into(),
         hierarchy,
-        default_hierarchy: None,
-        plan_hierarchy: Vec::new(),
-        merge_behavior: None,
+        ..Config::without_levels(Some(path), root, 4, version_at)
     };
     into_result(config, diagnostics)
 }
@@ -123,8 +115,4 @@ fn entry(
         extension: Some(extension.to_owned()),
         options: Map::default(),
     }
-}
-
-fn built_in(text: &str) -> Template {
-    Template { text: text.into(), origin: Origin::NONE }
 }

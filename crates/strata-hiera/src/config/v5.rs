@@ -8,7 +8,8 @@ use strata_value::{Map, Origin, Value};
 
 use super::check::{Errors, Struct, is_data, list};
 use super::{
-    Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, into_result,
+    Config, Entry, FunctionKind, FunctionName, Locations, Template, built_in, check_names,
+    into_result,
 };
 use crate::error::{Kind, Outcome, error};
 
@@ -78,17 +79,11 @@ pub(super) fn read(
         );
     }
     let config = Config {
-        merge_behavior: None,
-        path: Some(path.to_owned()),
-        root: root.to_owned(),
-        warnings: Vec::new(),
-        relocation_note: None,
-        version: 5,
-        version_at,
         datadir: join(root, &defaults.datadir.text).into(),
         hierarchy,
         default_hierarchy,
         plan_hierarchy,
+        ..Config::without_levels(Some(path), root, 5, version_at)
     };
     into_result(config, diagnostics)
 }
@@ -133,10 +128,6 @@ impl Defaults {
             options: Map::default(),
         }
     }
-}
-
-fn built_in(text: &str) -> Template {
-    Template { text: text.into(), origin: Origin::NONE }
 }
 
 fn read_defaults(top: &Struct<'_>, diagnostics: &mut Errors) -> Defaults {

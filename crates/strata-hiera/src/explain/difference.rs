@@ -6,7 +6,6 @@
 use strata_diagnostics::Diagnostics;
 use strata_lookup::explain::brief;
 use strata_lookup::{Answer, Dialect, LookupKey, Query};
-use strata_value::Value;
 
 use crate::host::Host;
 
@@ -40,11 +39,9 @@ impl Host<'_> {
             return None;
         }
         let puppet = self.puppet_answer(key, query);
-        let value = |result: &Result<Option<Answer>, Diagnostics>| -> Result<Option<Value>, ()> {
-            match result {
-                Ok(answer) => Ok(answer.as_ref().map(|answer| answer.value.clone())),
-                Err(_) => Err(()),
-            }
+        let value = |result: &Result<Option<Answer>, Diagnostics>| match result {
+            Ok(answer) => Ok(answer.as_ref().map(|answer| answer.value.clone())),
+            Err(_) => Err(()),
         };
         if value(own) == value(&puppet) {
             return None;

@@ -49,15 +49,11 @@ impl Host<'_> {
         if let Some(strategy) = strategy {
             explanation.strategy = strategy.name();
         }
-        let Some(options) = &options else {
-            if query.merge.is_some() {
-                explanation.strategy_source = StrategySource::Query;
-            }
-            return;
-        };
         if query.merge.is_some() {
             explanation.strategy_source = StrategySource::Query;
-        } else if options.merge.is_some() {
+        }
+        let Some(options) = &options else { return };
+        if query.merge.is_none() && options.merge.is_some() {
             explanation.strategy_source = StrategySource::LookupOptions {
                 pattern: options.pattern.to_string(),
                 origin: options.origin,

@@ -45,8 +45,7 @@ impl Tree {
 
     /// Returns a note if the [checkout](Self::in_checkout) reads its data from another `datadir` than the one written.
     pub fn relocation_note(&self) -> Option<Diagnostic> {
-        let layers = [Layer::Global, Layer::Environment];
-        let mut configs = layers.iter().filter_map(|layer| self.config(layer).ok()?);
+        let mut configs = OWN_LAYERS.iter().filter_map(|layer| self.config(layer).ok()?);
         configs.find_map(|config| config.relocation_note.clone())
     }
 

@@ -45,10 +45,10 @@ pub(crate) enum Target {
 }
 
 impl Location {
-    fn new(original: ArcStr, origin: Origin, target: Target, undefined: Vec<String>) -> Self {
+    fn new(template: &Template, target: Target, undefined: Vec<String>) -> Self {
         Self {
-            original,
-            origin,
+            original: template.text.clone(),
+            origin: template.origin,
             target,
             undefined,
             file: OnceCell::new(),
@@ -112,20 +112,12 @@ pub(crate) fn resolve(
     let undefined_in_datadir = std::mem::take(&mut run.undefined);
     let mut undefined_source = None;
     let mut locations = match &entry.locations {
-        Locations::None => {
-            let name = &entry.name;
-            vec![Location::new(name.text.clone(), name.origin, Target::Nowhere, Vec::new())]
-        }
+        Locations::None => vec![Location::new(&entry.name, Target::Nowhere, Vec::new())],
         Locations::Paths(paths) => paths
             .iter()
             .map(|path| {
                 let target = Target::Path(resolve_path(host, entry, &datadir, path, run)?);
-                Ok(Location::new(
-                    path.text.clone(),
-                    path.origin,
-                    target,
-                    std::mem::take(&mut run.undefined),
-                ))
+                Ok(Location::new(path, target, std::mem::take(&mut run.undefined)))
             })
             .collect::<Outcome<_>>()?,
         Locations::Globs(globs) => {
@@ -144,10 +136,9 @@ pub(crate) fn resolve(
                 for path in matches.iter().filter(|path| is_backup(path)) {
                     host.warn("hiera-backup-file", || backup_file(path, glob));
                 }
-                locations.extend(matches.into_iter().map(|path| {
-                    let target = Target::Path(path);
-                    Location::new(glob.text.clone(), glob.origin, target, undefined.clone())
-                }));
+                for path in matches {
+                    locations.push(Location::new(glob, Target::Path(path), undefined.clone()));
+                }
             }
             locations
         }
@@ -161,7 +152,7 @@ pub(crate) fn resolve(
                     check_uri(&text, uri)?;
                 }
                 let undefined = std::mem::take(&mut run.undefined);
-                Ok(Location::new(uri.text.clone(), uri.origin, Target::Uri(text), undefined))
+                Ok(Location::new(uri, Target::Uri(text), undefined))
             })
             .collect::<Outcome<_>>()?,
         Locations::Mapped { source, variable, template } => {
@@ -173,12 +164,8 @@ pub(crate) fn resolve(
             let mut locations = Vec::with_capacity(elements.len());
             for element in elements {
                 let text = run.with_local(variable, element, |run| host.template(template, run))?;
-                locations.push(Location::new(
-                    template.text.clone(),
-                    template.origin,
-                    Target::Path(join(&datadir, &text)),
-                    std::mem::take(&mut run.undefined),
-                ));
+                let target = Target::Path(join(&datadir, &text));
+                locations.push(Location::new(template, target, std::mem::take(&mut run.undefined)));
             }
             locations
         }

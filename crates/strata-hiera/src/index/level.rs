@@ -15,6 +15,7 @@ use crate::hierarchy::locations::{
     GAP, MAX_FILES, Target, resolve, resolve_datadir, resolve_path, too_many_files,
 };
 use crate::lookup::invocation::Invocation;
+use crate::lookup::is_in_layer;
 use crate::{Host, Scope, Tree};
 
 /// One level of a `hiera.yaml`.
@@ -277,13 +278,7 @@ impl Level {
 
     /// Whether the level is asked for a root key. Modules and `confine_to_keys` limit the keys.
     pub fn is_asked_for(&self, key: &str) -> bool {
-        let is_in_layer = match &self.layer {
-            Layer::Module(module) => {
-                key.strip_prefix(module.as_str()).is_some_and(|rest| rest.starts_with("::"))
-            }
-            _ => true,
-        };
-        is_in_layer
+        is_in_layer(key, &self.layer)
             && match &self.backend {
                 Backend::Unknown(unknown) => unknown.may_have(key, &self.entry().options),
                 _ => true,

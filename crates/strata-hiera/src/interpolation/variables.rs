@@ -213,10 +213,7 @@ impl Variables<'_> {
     fn follow(&self, reference: &str, dialect: Dialect) -> Result<Found, ReferenceError> {
         if !dialect.is_puppet() && self.is_plain() {
             // go-hiera's guide: "a bare expression is passed straight to Scope.Lookup".
-            return Ok(match self.scope.lookup(reference) {
-                Some(value) => Found::Value(value),
-                None => Found::NoVariable,
-            });
+            return Ok(self.scope.lookup(reference).map_or(Found::NoVariable, Found::Value));
         }
         let parts = match split_reference(reference) {
             Ok(parts) => parts,

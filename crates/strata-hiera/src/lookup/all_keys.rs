@@ -7,6 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_lookup::{Layer, LookupKey};
 use strata_value::Map;
 
+use super::is_in_layer;
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Format};
 use crate::config::FunctionKind;
@@ -17,15 +18,7 @@ use crate::lookup::invocation::Invocation;
 use crate::lookup_options::LOOKUP_OPTIONS;
 
 impl Host<'_> {
-    pub(crate) fn all_keys(&self) -> Result<Vec<LookupKey>, Diagnostics> {
-        self.keys_of_layers(self.tree.modules()?)
-    }
-
-    pub(crate) fn keys_in_layers_of(&self, key: &LookupKey) -> Result<Vec<LookupKey>, Diagnostics> {
-        self.keys_of_layers(key.module().map(str::to_owned))
-    }
-
-    fn keys_of_layers(
+    pub(crate) fn keys_of_layers(
         &self,
         modules: impl IntoIterator<Item = String>,
     ) -> Result<Vec<LookupKey>, Diagnostics> {
@@ -54,15 +47,10 @@ impl Host<'_> {
             let Some(map) = self.data_at(Source { provider, level, location }, run)? else {
                 continue;
             };
-            names.extend(map.iter().filter_map(|entry| entry.key.as_str()).filter(|name| {
-                *name != LOOKUP_OPTIONS
-                    && match &provider.layer {
-                        Layer::Module(module) => {
-                            name.strip_prefix(module.as_str()).is_some_and(|n| n.starts_with("::"))
-                        }
-                        _ => true,
-                    }
-            }));
+            let keys = map.iter().filter_map(|entry| entry.key.as_str());
+            names.extend(
+                keys.filter(|key| *key != LOOKUP_OPTIONS && is_in_layer(key, &provider.layer)),
+            );
         }
         Ok(())
     }

@@ -28,10 +28,7 @@ impl Host<'_> {
         }
         let options = self.default_hierarchy_options(&provider, module, run)?;
         let options = options.map(|options| options.of(key.root())).transpose()?.flatten();
-        let strategy = match options.as_ref().and_then(|o| o.merge.clone()) {
-            Some(strategy) => strategy?,
-            None => Strategy::First,
-        };
+        let strategy = options.and_then(|o| o.merge.clone()).unwrap_or(Ok(Strategy::First))?;
         let found = run.guarded(key.text(), asked_at, |run| {
             self.search_levels(&provider, &provider.default_levels, key, &strategy, run)
         })?;

@@ -11,7 +11,7 @@ pub(crate) mod key_map;
 pub(crate) mod merge;
 pub(crate) mod query;
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_lookup::{DECRYPTED, Layer, LookupKey, Reference};
 use strata_merge::Strategy;
 use strata_value::{Key, Map, Origin, Value};
@@ -81,14 +81,10 @@ impl Host<'_> {
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Value>> {
         let options = self.options_of(key, run)?;
-        let own;
         let strategy = match (merge, options.as_ref().and_then(|o| o.merge.as_ref())) {
             (Some(strategy), _) | (None, Some(Ok(strategy))) => strategy,
             (None, Some(Err(diagnostics))) => return Err(diagnostics.clone()),
-            (None, None) => {
-                own = Strategy::First;
-                &own
-            }
+            (None, None) => &Strategy::First,
         };
         let is_secret = is_secret(options.as_deref());
         let guard = |diagnostics| if is_secret { hidden(diagnostics) } else { diagnostics };
@@ -225,7 +221,11 @@ fn is_reserved(key: &str) -> bool {
 
 /// Stops diagnostics from quoting source lines.
 fn hidden(diagnostics: Diagnostics) -> Diagnostics {
-    let mut all = Diagnostics::new();
-    diagnostics.into_iter().for_each(|diagnostic| all.push(diagnostic.hide_source()));
-    all
+    diagnostics.into_iter().map(Diagnostic::hide_source).collect()
+}
+
+/// Whether a layer can have a key. A module has only keys that start with its name.
+pub(crate) fn is_in_layer(key: &str, layer: &Layer) -> bool {
+    let Layer::Module(module) = layer else { return true };
+    key.strip_prefix(module.as_str()).is_some_and(|rest| rest.starts_with("::"))
 }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_lookup::{Layer, LookupKey};
 use strata_merge::{NoLog, Strategy};
-use strata_value::{Key, Map, Origin, Value};
+use strata_value::{Map, Origin, Value};
 
 use crate::error::Outcome;
 use crate::hierarchy::Provider;
@@ -47,16 +47,6 @@ pub(crate) struct OptionsCache {
 }
 
 impl Host<'_> {
-    pub(crate) fn visible_options(&self, key: &LookupKey) -> Result<Map, Diagnostics> {
-        let map = self.merged_options(key.module(), &mut Invocation::default())?;
-        Ok(map.unwrap_or_default())
-    }
-
-    pub(crate) fn matching_entry(&self, key: &LookupKey) -> Result<Option<Key>, Diagnostics> {
-        let options = self.options_of(key, &mut Invocation::default())?;
-        Ok(options.map(|options| options.pattern))
-    }
-
     /// Finds the entry that applies to a key.
     pub(crate) fn options_of(
         &self,
@@ -129,10 +119,10 @@ impl Host<'_> {
                 return self.global_options(&key, run);
             }
             let all = self.environment_options(&key, run)?;
-            match module {
-                Some(module) => self.with_module_options(all, module, &key, run),
-                None => Ok(all),
-            }
+            let Some(module) = module else { return Ok(all) };
+            let layer = Layer::Module(module.to_owned());
+            let own = self.search_layer(&layer, &key, &Strategy::Hash, Origin::NONE, run)?;
+            join_options(all, checked_options(own, Some(module))?)
         })
     }
 
@@ -168,18 +158,6 @@ impl Host<'_> {
         let all = join_options(global, own)?;
         self.options.borrow_mut().environment = Some(Known(all.clone()));
         Ok(all)
-    }
-
-    fn with_module_options(
-        &self,
-        all: Option<Map>,
-        module: &'static str,
-        key: &LookupKey,
-        run: &mut Invocation<'_>,
-    ) -> Outcome<Option<Map>> {
-        let layer = Layer::Module(module.to_owned());
-        let own = self.search_layer(&layer, key, &Strategy::Hash, Origin::NONE, run)?;
-        join_options(all, checked_options(own, Some(module))?)
     }
 
     pub(crate) fn default_hierarchy_options(

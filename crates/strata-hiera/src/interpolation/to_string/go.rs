@@ -69,10 +69,7 @@ fn show(value: &Value, out: &mut String, depth: usize) -> Result<(), Infallible>
 /// order: null, strings, numbers, booleans.
 fn by_key(a: Key, b: Key) -> Ordering {
     let (KeyName::Other(left), KeyName::Other(right)) = (a.name(), b.name()) else {
-        return match (rank(a), rank(b)) {
-            (x, y) if x == y => a.cmp_text(b),
-            (x, y) => x.cmp(&y),
-        };
+        return rank(a).cmp(&rank(b)).then_with(|| a.cmp_text(b));
     };
     rank(a).cmp(&rank(b)).then_with(|| match (left.kind(), right.kind()) {
         (Kind::Int(x), Kind::Int(y)) => x.cmp(&y),
