@@ -10,6 +10,7 @@ use strata_value::{Key, Value};
 
 use crate::NodeMatch;
 use crate::environment::types::TypeInfo;
+use crate::value::{View, view};
 
 pub(crate) struct Expr {
     pub span: Span,
@@ -215,6 +216,11 @@ pub(crate) struct Manifest {
 }
 
 impl Expr {
+    /// Whether this is the keyword `default`.
+    pub(crate) fn is_default(&self) -> bool {
+        matches!(&self.kind, Form::Literal(it) if matches!(view(it), View::Default))
+    }
+
     pub(crate) fn literal_text(&self) -> Option<&ArcStr> {
         if let Form::Literal(value) = &self.kind { crate::value::text_of(value) } else { None }
     }
@@ -286,6 +292,10 @@ impl Callable {
 }
 
 impl Variable {
+    pub(crate) fn new(name: Key, place: Place) -> Self {
+        Self { name, place, path: Box::default(), id: name }
+    }
+
     /// Takes a name such as `port`, `::port` or `web::port`.
     pub(crate) fn named(written: &str) -> Self {
         let bare = written.strip_prefix("::");
@@ -295,8 +305,7 @@ impl Variable {
             None if bare.is_some() => (Place::Top, rest),
             None => (Place::Nearest, written),
         };
-        let name = Key::new(name);
-        Self { name, place, path: Box::default(), id: name }
+        Self::new(Key::new(name), place)
     }
 
     pub(crate) fn follow(&mut self, key: &str) {

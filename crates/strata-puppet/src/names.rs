@@ -25,7 +25,7 @@ use crate::functions::{Effect, FileUse};
 use crate::loading::module_of;
 use crate::parser::{Recovered, parse_leniently};
 use crate::ruby::nodes::word;
-use crate::value::{View, flat, text_of, view};
+use crate::value::{flat, text_of};
 use crate::{Environment, Found, Host, Language, Question, Variables, lower};
 
 /// Classes that inherit from each other would otherwise be followed forever.
@@ -226,7 +226,7 @@ impl Checker<'_> {
 
     fn check_definition(&mut self, definition: &Arc<Definition>) {
         if let Some(parent) = definition.parent {
-            self.class(word(parent), Span::new(definition.span.start, definition.span.start));
+            self.class(word(parent), Span::at(definition.span.start));
         }
         self.variables = self.variables_of(definition);
         // In a function, `$module_name` is that of the top scope.
@@ -400,11 +400,9 @@ impl Checker<'_> {
         declaration: &Declaration,
         (title, own): &(Expr, Vec<Setting>),
     ) {
-        let is_default =
-            |it: &Expr| matches!(&it.kind, Form::Literal(it) if matches!(view(it), View::Default));
-        let shared = declaration.bodies.iter().filter(|it| is_default(&it.0)).flat_map(|it| &it.1);
+        let shared = declaration.bodies.iter().filter(|it| it.0.is_default()).flat_map(|it| &it.1);
         let given: Vec<_> = shared.chain(own).map(|it| it.name).collect();
-        if is_default(title) || given.contains(&None) {
+        if title.is_default() || given.contains(&None) {
             return;
         }
         let is_class = definition.kind == DefinitionKind::Class;
@@ -441,7 +439,7 @@ impl Checker<'_> {
             let Some(name) = setting.name else { continue };
             if !known.contains(&name) && !METAPARAMETERS.contains(&name) {
                 let hint = suggestion(name, known.iter().chain(&*METAPARAMETERS));
-                let span = Span::new(setting.span.start, setting.span.start);
+                let span = Span::at(setting.span.start);
                 self.add(
                     NameKind::OfModule,
                     "",

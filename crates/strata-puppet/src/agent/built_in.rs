@@ -283,7 +283,7 @@ impl Run<'_> {
     }
 }
 
-fn is_unset(resource: &Resource, attribute: &str) -> bool {
+pub(super) fn is_unset(resource: &Resource, attribute: &str) -> bool {
     !resource.has_opaque_attributes && value_of(resource, attribute).is_none()
 }
 

@@ -176,9 +176,7 @@ impl Run<'_> {
             error = error.label(instance.span, "declared here");
             error.hide_source |= has_secret(instance);
         }
-        let position = self.report.errors.len();
-        self.report.errors.push(error);
-        &mut self.report.errors[position]
+        self.report.errors.push_mut(error)
     }
 
     /// Gives a resource the name by which its type tells it from the others.
@@ -195,7 +193,7 @@ impl Run<'_> {
     fn place_of(&self, origin: Origin) -> Option<Span> {
         match *self.catalog.causes(origin).first()? {
             Cause::Code(place) | Cause::Data(_, place) | Cause::Default(_, place) => {
-                place.address().map(|at| Span::new(at, at))
+                place.address().map(Span::at)
             }
             Cause::Host(_) => None,
         }

@@ -3,6 +3,7 @@
 use strata_files::{Entries, path};
 use strata_value::{Key, Value};
 
+use super::built_in::is_unset;
 use super::{Run, string_of, value_of};
 use crate::Environment;
 use crate::catalog::Resource;
@@ -75,7 +76,7 @@ impl Environment {
             let Ok(Some(names)) = self.files.list(path::parent(missing), Entries::All) else {
                 return false;
             };
-            names.iter().all(|it| missing.rsplit('/').next() != Some(it))
+            names.iter().all(|it| path::file_name(missing) != it)
                 && (names.iter().any(|it| !it.starts_with('.'))
                     || is_of_module(path::parent(missing)))
         })
@@ -84,16 +85,12 @@ impl Environment {
 
 /// Removing the last file of a module leaves such a directory empty.
 fn is_of_module(directory: &str) -> bool {
-    matches!(directory.rsplit('/').next(), Some("files" | "templates"))
+    matches!(path::file_name(directory), "files" | "templates")
 }
 
 /// Returns `web/a` for a plain URL. One with a server may lead anywhere.
 pub(crate) fn name_in_module(url: &str) -> Option<&str> {
     url.strip_prefix("puppet:///modules/").filter(|it| !it.contains(['%', '?', '#', '\\']))
-}
-
-fn is_unset(resource: &Resource, attribute: &str) -> bool {
-    value_of(resource, attribute).is_none() && !resource.has_opaque_attributes
 }
 
 fn is_present(file: &Resource) -> bool {

@@ -222,14 +222,7 @@ impl Evaluator<'_> {
         let LentBlock { block, condition } = *lent.ok_or(PuppetStop::Unsupported)?;
         let ruby = self.ruby();
         let doubt = self.conditions.doubt(self.conditions.current, condition).cloned();
-        let mut session = Session {
-            evaluator: self,
-            ruby: &ruby,
-            span,
-            template: None,
-            identity: None,
-            recording: None,
-        };
+        let mut session = Session::new(self, &ruby, span);
         let result = ruby.apart(|| {
             if let Some(doubt) = doubt {
                 return Err(ruby.obstacle(Cause::Input(doubt)));

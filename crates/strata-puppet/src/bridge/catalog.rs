@@ -6,6 +6,7 @@ use strata_value::Key;
 use super::{Data, Session, name_in, unsupported};
 use crate::ast::{DefinitionKind, Variable};
 use crate::eval::collectors::reference_text;
+use crate::eval::resource_types::RELATIONSHIPS;
 use crate::eval::resources::{FIRST_DECLARED, MAIN, NAMES, ResourceId};
 use crate::eval::scopes::{ScopeId, TOP};
 use crate::opaque;
@@ -296,11 +297,7 @@ impl Session<'_, '_> {
             if opaque::is_any(&data) && !self.evaluator.host.is_typical() {
                 self.require_known(Some(data.clone()))?;
             }
-            if matches!(
-                attribute.name.as_str(),
-                Some("before" | "require" | "notify" | "subscribe")
-            ) && matches!(view(&data), View::Array(_))
-            {
+            if RELATIONSHIPS.contains(&attribute.name) && matches!(view(&data), View::Array(_)) {
                 self.require_known(
                     opaque::is_in(&data).then(|| opaque::derived("flatten", &[&data])),
                 )?;

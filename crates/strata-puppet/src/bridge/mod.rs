@@ -41,11 +41,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
+use strata_codec::span as span_at;
 use strata_diagnostics::Span;
 use strata_ruby::{
     Builtin, Call, Class, Isolation, Options, Program, Result, Ruby, Skipped, Stop, Value, Version,
 };
-use strata_value::{Key, Origin, Value as Data};
+use strata_value::{Key, Value as Data};
 
 use crate::eval::Evaluator;
 use crate::eval::scopes::ScopeId;
@@ -104,6 +105,12 @@ struct Session<'s, 'e> {
 /// The result of Ruby that has not failed.
 pub(crate) type Attempt = std::result::Result<Data, Unfinished>;
 
+impl<'s, 'e> Session<'s, 'e> {
+    fn new(evaluator: &'s mut Evaluator<'e>, ruby: &'s Ruby, span: Span) -> Self {
+        Self { evaluator, ruby, span, template: None, identity: None, recording: None }
+    }
+}
+
 impl Bridge {
     /// See [`Ruby::isolates`].
     pub(crate) fn isolates(&self, isolation: &Isolation) -> bool {
@@ -144,14 +151,7 @@ impl<'e> Evaluator<'e> {
     ) -> Outcome<Attempt> {
         let ruby = self.ruby();
         let changes_before = self.bridge.changes.count();
-        let mut session = Session {
-            evaluator: self,
-            ruby: &ruby,
-            span,
-            template,
-            identity: None,
-            recording: None,
-        };
+        let mut session = Session { template, ..Session::new(self, &ruby, span) };
         // The reads of this session are none of the method that has called back into Puppet.
         ruby.apart(|| {
             let result = run(&mut session);
@@ -273,8 +273,4 @@ fn unsupported(ruby: &Ruby, call: &Call<'_>) -> Stop {
 /// Reads a string or a symbol that is not a secret.
 fn name_in(ruby: &Ruby, value: Value) -> Result<&'static str> {
     Ok(ruby.name(value)?.as_str().unwrap_or_default())
-}
-
-fn span_at(place: Origin) -> Span {
-    place.address().map_or(Span::NONE, |at| Span::new(at, at))
 }

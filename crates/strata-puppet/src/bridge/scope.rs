@@ -89,9 +89,7 @@ impl Session<'_, '_> {
             "to_hash" => self.scope_as_hash(id, call)?,
             "notice" => self.call_puppet(id, call.name, call.arguments, None)?,
             "compiler" => Part::Compiler.wrap(ruby),
-            "catalog" => Part::Catalog.wrap(ruby),
-            "environment" => Part::Environment.wrap(ruby),
-            "findresource" | "class_scope" | "find_hostclass" => {
+            "catalog" | "environment" | "findresource" | "class_scope" | "find_hostclass" => {
                 self.call_on_catalog(&Part::Compiler, call)?
             }
             "is_topscope?" => (id == TOP).into(),
@@ -267,8 +265,7 @@ impl Session<'_, '_> {
         let is_recursive = call.optional(0).map_or(Ok(true), |it| ruby.is_true(it))?;
         let variables = match call.path.split_first() {
             Some((&name, path)) if is_recursive => {
-                let variable =
-                    Variable { name, place: Place::Nearest, path: Box::default(), id: name };
+                let variable = Variable::new(name, Place::Nearest);
                 Vec::from_iter(self.variable(scope, variable, path).map(|it| (name, it)))
             }
             _ => self.all_variables(scope, is_recursive)?,

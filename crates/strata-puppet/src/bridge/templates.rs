@@ -171,7 +171,7 @@ impl Session<'_, '_> {
         path: &[Key],
     ) -> Option<Data> {
         let scope = self.evaluator.scopes.seen_by_template(scope, name);
-        let plain = |name| Variable { name, place: Place::Nearest, path: Box::default(), id: name };
+        let plain = |name| Variable::new(name, Place::Nearest);
         match self.variable(scope, plain(name), path) {
             None => self.real_name(name).and_then(|it| self.variable(scope, plain(it), path)),
             found => found,

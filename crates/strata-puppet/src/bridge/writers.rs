@@ -1,8 +1,9 @@
 //! Lends Ruby's writers of JSON and YAML to the built-in functions, so a secret or opaque value spoils only its own piece.
 
 use strata_diagnostics::Span;
-use strata_ruby::{OBJECT, Value};
+use strata_ruby::Value;
 
+use super::constant;
 use super::{Attempt, Data};
 use crate::eval::Evaluator;
 use crate::eval::stop::Outcome;
@@ -33,11 +34,7 @@ impl Evaluator<'_> {
                 pairs.push((Value::symbol(name), session.value_of(value)?));
             }
             let arguments = [session.value_of(data)?, ruby.hash(pairs)?];
-            let module = ruby.with(session).send(
-                (&OBJECT).into(),
-                "const_get",
-                &[Value::symbol(writer.module)],
-            )?;
+            let module = constant(&ruby.with(session), writer.module)?;
             let text = ruby.with(session).send(module, writer.method, &arguments)?;
             ruby.append(text, ruby.string(writer.end))?;
             session.text_of(text)

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use strata_value::{Key, Map, Marks, Value, json};
 
 use crate::value::text::Text;
-use crate::value::{View, content, key_value, view};
+use crate::value::{View, array, content, key_value, view};
 use crate::{SECRET, opaque};
 
 pub(super) const HIDDEN: &str = "(sensitive)";
@@ -41,16 +41,15 @@ pub fn data(value: &Value, secrets: Secrets) -> Value {
             tagged([("$float", text(&Text::of(value).text))])
         }
         View::Bool(_) | View::Int(_) | View::Float(_) | View::String(_) => value.reveal(SECRET),
-        View::Array(list) => Value::list(list.iter().map(inner).collect::<Vec<_>>()),
+        View::Array(list) => array(list.iter().map(inner)),
         View::Hash(map)
             if map.iter().all(|it| it.key.as_str().is_some_and(|it| !it.starts_with('$'))) =>
         {
             Value::map(map.map_values(|_, entry| inner(&entry.value)))
         }
         View::Hash(map) => {
-            let pairs =
-                map.iter().map(|it| Value::list(vec![inner(&key_value(it)), inner(&it.value)]));
-            tagged([("$hash", Value::list(pairs.collect::<Vec<_>>()))])
+            let pairs = map.iter().map(|it| array([inner(&key_value(it)), inner(&it.value)]));
+            tagged([("$hash", array(pairs))])
         }
         View::Regexp(source) => tagged([("$regex", text(source))]),
         View::Type(name) => tagged([("$type", text(name))]),
@@ -80,7 +79,7 @@ pub fn plain(value: &Value) -> Value {
         View::Undef => Value::NULL,
         View::Float(number) if !number.is_finite() => text(&line(value)),
         View::Bool(_) | View::Int(_) | View::Float(_) | View::String(_) => value.clone(),
-        View::Array(list) => Value::list(list.iter().map(plain).collect::<Vec<_>>()),
+        View::Array(list) => array(list.iter().map(plain)),
         View::Hash(map) => Value::map(
             map.iter()
                 .map(|it| (Key::new(&bare(&key_value(it))), plain(&it.value)))

@@ -96,8 +96,7 @@ impl<'a> Collector<'a> {
             self.refer_to(start);
         }
         let (span, all) = (self.span(expr), &mut self.found.declarations);
-        all.push(Declaration { class, span, context, parameters: Vec::new(), splat: false });
-        all.last_mut().expect("a declaration was just added")
+        all.push_mut(Declaration { class, span, context, parameters: Vec::new(), splat: false })
     }
 }
 

@@ -7,7 +7,7 @@ use super::{Environment, Reads};
 use crate::ast::{DefinitionKind, Expr, Form, Manifest};
 use crate::catalog::served_name;
 use crate::functions::Effect;
-use crate::value::{View, flattened, view};
+use crate::value::flattened;
 
 /// Code that runs as a whole or not at all: a definition, a branch or a lambda, less those inside it.
 #[derive(Clone, Debug)]
@@ -138,8 +138,7 @@ fn bodies_of(expr: &Expr) -> Vec<(&Expr, Guard)> {
         Form::Case(choice) | Form::Selector(choice) => {
             for arm in &choice.arms {
                 let subject = choice.subject.span;
-                let is_default = |it: &Expr| matches!(&it.kind, Form::Literal(it) if matches!(view(it), View::Default));
-                let guard = match arm.options.iter().find(|it| !is_default(it)) {
+                let guard = match arm.options.iter().find(|it| !it.is_default()) {
                     Some(option) => Guard::Case { subject, option: option.span },
                     None => Guard::Default(subject),
                 };

@@ -17,11 +17,10 @@ use strata_value::Key;
 
 use super::{Environment, Reads};
 use crate::Language;
-use crate::ast::{Callable, Definition, Expr, Form, Place};
+use crate::ast::{Callable, Expr, Form, Place};
 use crate::functions::Effect;
 use crate::functions::mentions::Mentions;
 use crate::ruby::parse_text;
-use crate::value::{View, view};
 
 /// Classes that inherit from each other would otherwise be followed forever.
 const MAX_PARENTS: usize = 16;
@@ -54,8 +53,7 @@ impl Environment {
             let mut set =
                 Some(["name", "title", "module_name"].map(Key::new).into_iter().collect());
             for definition in line.iter().rev() {
-                let Definition { code, .. } = &**definition;
-                finder.callable(code, &mut set);
+                finder.callable(&definition.code, &mut set);
             }
         }
         finder.unset
@@ -117,7 +115,8 @@ impl Finder {
                 self.expression(&choice.subject, set);
                 let options = || choice.arms.iter().flat_map(|arm| &arm.options);
                 options().for_each(|option| self.expression(option, set));
-                let without_match = if options().any(is_default) { None } else { set.clone() };
+                let without_match =
+                    if options().any(Expr::is_default) { None } else { set.clone() };
                 let ends = choice.arms.iter().map(|arm| self.branch(&arm.result, set));
                 *set = ends.fold(without_match, common);
             }
@@ -157,8 +156,4 @@ fn common(one: Set, other: Set) -> Set {
         }
         (one, other) => one.or(other),
     }
-}
-
-fn is_default(option: &Expr) -> bool {
-    matches!(&option.kind, Form::Literal(value) if matches!(view(value), View::Default))
 }

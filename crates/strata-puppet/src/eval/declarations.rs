@@ -34,6 +34,12 @@ pub(crate) struct Statement<'s> {
     pub span: Span,
 }
 
+impl<'s> Statement<'s> {
+    pub(crate) const fn new(ty: &'s Value, span: Span) -> Self {
+        Self { ty, is_virtual: false, is_exported: false, is_discarded: false, span }
+    }
+}
+
 impl Attributes {
     pub(super) const fn is_empty(&self) -> bool {
         self.known.is_empty() && self.others.is_none()
@@ -209,10 +215,7 @@ impl Evaluator<'_> {
         resource.is_exported = statement.is_exported;
         let id = self.add_resource(resource)?;
         // The condition may be that it is not declared yet.
-        if !self.conditions.holds_given(
-            self.conditions.current,
-            self.resources[self.scopes.current().resource].condition,
-        ) {
+        if !self.is_certain_within(self.scopes.current().resource) {
             self.join_with_candidates(&self.resources[id].as_value());
         }
         Ok(if statement.is_discarded { Value::NULL } else { self.resources[id].as_value() })

@@ -42,8 +42,7 @@ impl Evaluator<'_> {
         if let Some(others) = attributes.others {
             self.add_gap(others, span);
         }
-        let own_condition = self.resources[self.scopes.current().resource].condition;
-        let is_certain = self.conditions.holds_given(self.conditions.current, own_condition);
+        let is_certain = self.is_certain_within(self.scopes.current().resource);
         let cause = self.conditions.cause(self.conditions.current).clone();
         for mut attribute in attributes.known {
             let without = nearest(self.scopes.defaults(self.scopes.current), ty, attribute.name);

@@ -135,7 +135,7 @@ impl Evaluator<'_> {
                     || literal(node).is_some_and(|it| it.trim_start_matches("::") == word(fact))
             });
             let first = mentions.filter_map(|it| program.place(it.span.start).address()).min();
-            first.map(|at| Span::new(at, at))
+            first.map(Span::at)
         });
     }
 

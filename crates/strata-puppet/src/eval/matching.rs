@@ -293,10 +293,9 @@ impl Evaluator<'_> {
         must_match: bool,
         span: Span,
     ) -> Outcome<Value> {
-        let is_default = |option: &Expr| matches!(&option.kind, Form::Literal(it) if matches!(view(it), View::Default));
         for (at, arm) in choice.arms.iter().enumerate().skip(first) {
             let mut undecided = Vec::new();
-            for option in arm.options.iter().filter(|option| !is_default(option)) {
+            for option in arm.options.iter().filter(|option| !option.is_default()) {
                 let values: &[Value] = match &option.kind {
                     Form::Literal(value) => {
                         self.spend(1, option.span)?;
@@ -337,7 +336,7 @@ impl Evaluator<'_> {
                 );
             }
         }
-        match choice.arms.iter().find(|arm| arm.options.iter().any(is_default)) {
+        match choice.arms.iter().find(|arm| arm.options.iter().any(Expr::is_default)) {
             Some(arm) => self.enter(&arm.result),
             None if must_match => {
                 Err(Stop::error(span, "no option of the selector matches").hint("add a `default`"))

@@ -371,6 +371,11 @@ pub(crate) fn plain_title<'t>(ty: &str, title: &'t str) -> &'t str {
 }
 
 impl Evaluator<'_> {
+    /// Whether the current code runs wherever a resource is declared.
+    pub(super) fn is_certain_within(&self, id: ResourceId) -> bool {
+        self.conditions.holds_given(self.conditions.current, self.resources[id].condition)
+    }
+
     /// Finds a resource that may be declared, by its reference or an alias.
     pub(crate) fn find_resource(&self, reference: &str) -> Option<ResourceId> {
         let by_reference = &self.resources.by_reference;

@@ -88,8 +88,7 @@ fn has_among(resource: &Resource, added: &[Tag], wanted: &str) -> Option<bool> {
 
 impl Evaluator<'_> {
     pub(crate) fn add_tags(&mut self, id: ResourceId, tags: &Value) -> Outcome<()> {
-        let is_certain =
-            self.conditions.holds_given(self.conditions.current, self.resources[id].condition);
+        let is_certain = self.is_certain_within(id);
         add(&mut self.resources[id], tags, is_certain)
     }
 

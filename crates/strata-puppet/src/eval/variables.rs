@@ -107,12 +107,7 @@ impl Evaluator<'_> {
 
     /// Like [`Self::find_variable`], for a plain name.
     pub(crate) fn visible(&mut self, name: Key) -> Option<Value> {
-        self.find_variable(&Variable {
-            name,
-            place: Place::Nearest,
-            path: Box::default(),
-            id: name,
-        })
+        self.find_variable(&Variable::new(name, Place::Nearest))
     }
 
     fn host_variable(&mut self, variable: &Variable) -> Option<Value> {
@@ -212,7 +207,7 @@ impl Evaluator<'_> {
             (View::Reference(text), Some(name)) if text.starts_with("Class[") => {
                 let class = text["Class[".len()..text.len() - 1].to_ascii_lowercase();
                 let place = Place::Class(Key::new(&class));
-                self.find_variable(&Variable { name, place, path: Box::default(), id: name })
+                self.find_variable(&Variable::new(name, place))
             }
             (View::Array(list), _) if list.len() == count => Some(list[at].clone()),
             (View::Array(list), _) => {

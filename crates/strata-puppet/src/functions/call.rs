@@ -40,6 +40,10 @@ impl<'c> Call<'c, '_> {
         }
     }
 
+    pub(super) fn string_or(&self, at: usize, default: &'c str) -> Outcome<&'c str> {
+        if self.has(at) { self.string(at) } else { Ok(default) }
+    }
+
     pub(super) fn int(&self, at: usize) -> Outcome<i64> {
         if let View::Int(number) = self.view(at) {
             Ok(number)

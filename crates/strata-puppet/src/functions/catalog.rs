@@ -100,13 +100,8 @@ fn create_resources(call: &mut Call<'_, '_>) -> Outcome<Value> {
         _ => return Err(call.wrong(0, "the name of a type")),
     };
     let span = call.span;
-    let statement = Statement {
-        ty: &ty,
-        is_virtual: marks > 0,
-        is_exported: marks > 1,
-        is_discarded: false,
-        span,
-    };
+    let statement =
+        Statement { is_virtual: marks > 0, is_exported: marks > 1, ..Statement::new(&ty, span) };
     let defaults = if call.arguments.len() > 2 {
         call.evaluator.attributes_in(call.get(2), span)?
     } else {

@@ -70,7 +70,7 @@ fn empty(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn join(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let inputs = [call.get(0), call.get(1)];
-    let checked = call.array(0).and_then(|_| if call.has(1) { call.string(1) } else { Ok("") });
+    let checked = call.array(0).and_then(|_| call.string_or(1, ""));
     let separator = match checked {
         Err(Stop::Unsupported) => {
             return Ok(opaque::derived_string("join", &inputs).at(Origin::NONE));
@@ -123,7 +123,7 @@ fn join_into(
 }
 
 /// Returns the elements of an array, or the characters of a string.
-fn elements(call: &mut Call<'_, '_>) -> Outcome<Vec<Value>> {
+pub(super) fn elements(call: &mut Call<'_, '_>) -> Outcome<Vec<Value>> {
     Ok(items(call)?.unwrap_or_default().into_iter().map(|(_, value)| value).collect())
 }
 

@@ -93,7 +93,7 @@ fn first_match(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
 }
 
 fn regsubst(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
-    let flags = if call.has(3) { call.string(3)? } else { "" };
+    let flags = call.string_or(3, "")?;
     if call.has(4) && !matches!(call.string(4)?, "N" | "E" | "S" | "U") {
         return Err(call.error("does not know this encoding"));
     }

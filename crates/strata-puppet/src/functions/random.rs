@@ -6,8 +6,7 @@ use strata_value::Value;
 
 use super::Effect::ReadsFacts;
 use super::Flow::{Reads, Writes};
-use super::collections::{dig, like_subject, variable_along};
-use super::iteration::items;
+use super::collections::{dig, elements, like_subject, variable_along};
 use super::{Builtin, Call, MANY, builtin};
 use crate::eval::budget::check_count;
 use crate::eval::stop::{Outcome, Stop};
@@ -75,7 +74,7 @@ fn fqdn_rand(call: &mut Call<'_, '_>, fqdn: &str) -> Outcome<Value> {
 }
 
 fn fqdn_rand_string(call: &mut Call<'_, '_>, fqdn: &str) -> Outcome<Value> {
-    let given = if call.has(1) { call.string(1)? } else { "" };
+    let given = call.string_or(1, "")?;
     let mut alphabet: Vec<_> = given.chars().collect();
     if alphabet.is_empty() {
         alphabet = ('0'..='9').chain('A'..='Z').chain('a'..='z').collect();
@@ -97,8 +96,7 @@ fn fqdn_rotate(call: &mut Call<'_, '_>, fqdn: &str) -> Outcome<Value> {
     if !matches!(call.view(0), View::Array(_) | View::String(_)) {
         return Err(call.wrong(0, "an Array or a String"));
     }
-    let mut elements: Vec<_> =
-        items(call)?.unwrap_or_default().into_iter().map(|(_, it)| it).collect();
+    let mut elements = elements(call)?;
     if let count @ 2.. = elements.len() {
         elements.rotate_left(below(count, &format!("{fqdn}:{}", joined(&call.arguments[1..]))));
     }

@@ -24,8 +24,10 @@ use crate::{Language, SECRET, opaque};
 pub(super) const ALL: &[Builtin] = &[
     builtin("epp", 1..=2, Own, epp).with(ReadsFile(Rendered(Language::Epp))),
     builtin("inline_epp", 1..=2, Own, inline_epp).with(RendersText(Language::Epp)),
-    builtin("template", 1..=MANY, Own, template).with(ReadsFile(Rendered(Language::Erb))),
-    builtin("inline_template", 1..=MANY, Own, inline_template).with(RendersText(Language::Erb)),
+    builtin("template", 1..=MANY, Own, |call| render_all(call, render_file))
+        .with(ReadsFile(Rendered(Language::Erb))),
+    builtin("inline_template", 1..=MANY, Own, |call| render_all(call, render_text))
+        .with(RendersText(Language::Erb)),
     builtin("file", 1..=MANY, Own, |call| file(call, false)).with(ReadsFile(Plain("files"))),
     builtin("binary_file", 1..=1, Own, binary_file).with(ReadsFile(Plain("files"))),
     builtin("find_file", 1..=MANY, Names, |call| find(call, "files"))
@@ -249,14 +251,6 @@ fn arguments(call: &mut Call<'_, '_>, template: &Callable) -> Outcome<Map> {
             .hash(1)?
             .map_values(|_, entry| entry.value.clone().marked(secrecy(hash.marks())))),
     }
-}
-
-fn template(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    render_all(call, render_file)
-}
-
-fn inline_template(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    render_all(call, render_text)
 }
 
 /// Joins the results of all arguments.

@@ -155,9 +155,8 @@ impl FileSymbols {
     }
 
     fn add(&mut self, name: Name, range: Range<usize>, scope: usize) -> &mut Occurrence {
-        let at = self.occurrences.len();
-        self.occurrences.push(Occurrence { name, range, is_definition: false, value: None, scope });
-        &mut self.occurrences[at]
+        let occurrence = Occurrence { name, range, is_definition: false, value: None, scope };
+        self.occurrences.push_mut(occurrence)
     }
 }
 

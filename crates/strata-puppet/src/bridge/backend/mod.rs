@@ -315,13 +315,8 @@ impl Evaluator<'_> {
 
     /// A backend has its data before anything is marked by its key, so its messages may quote a secret.
     fn without_secrets(&self, stop: Stop, call: &BackendCall) -> Stop {
-        let arguments = Data::list(
-            call.key
-                .clone()
-                .into_iter()
-                .chain([Data::map(call.options.clone())])
-                .collect::<Vec<_>>(),
-        );
+        let arguments =
+            crate::value::array(call.key.iter().cloned().chain([Data::map(call.options.clone())]));
         let may_quote = call.is_secret
             || self.host.may_name_secret(&crate::value::text::shown(&arguments))
             || self.bridge.backends.files.iter().any(|it| self.host.may_name_secret(it.text()));

@@ -79,13 +79,7 @@ fn ensure(
         if existing.is_some_and(|id| has_attributes(call, id, attributes) != Some(false)) {
             continue;
         }
-        let statement = Statement {
-            ty,
-            is_virtual: false,
-            is_exported: false,
-            is_discarded: false,
-            span: call.span,
-        };
+        let statement = Statement::new(ty, call.span);
         let reference = call.evaluator.declare_copy(statement, &title, attributes)?;
         call.evaluator.join_with_candidates(&reference);
     }
@@ -165,7 +159,7 @@ fn defined_with_params(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn getparam(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let text = reference_text(call.get(0)).ok_or(Stop::Unsupported)?;
-    let name = if call.has(1) { call.string(1)? } else { "" };
+    let name = call.string_or(1, "")?;
     let evaluator = &*call.evaluator;
     let value = match evaluator.find_resource(&text) {
         Some(id) if evaluator.conditions.holds(evaluator.resources[id].condition) => {

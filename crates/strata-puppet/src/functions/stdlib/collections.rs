@@ -57,7 +57,6 @@ pub(super) const ALL: &[Builtin] = &[
 
 /// Returns the first argument that is neither undef nor empty.
 fn pick(call: &Call<'_, '_>, has_default: bool) -> Outcome<Value> {
-    let is_blank = |it: &&Value| is_undef(it) || text_of(it).is_some_and(ArcStr::is_empty);
     let mut candidates = call.arguments.iter().filter(|it| !is_blank(it));
     match (candidates.next(), candidates.next()) {
         // An opaque value may be blank. If nothing comes after it, a host that compiles has it.
@@ -78,7 +77,7 @@ fn pick(call: &Call<'_, '_>, has_default: bool) -> Outcome<Value> {
 fn hashes(call: &Call<'_, '_>) -> Outcome<Vec<Map>> {
     let mut maps = Vec::new();
     for (at, argument) in call.arguments.iter().enumerate() {
-        if !is_undef(argument) && text_of(argument).is_none_or(|text| !text.is_empty()) {
+        if !is_blank(argument) {
             maps.push(
                 call.hash(at)?
                     .map_values(|_, it| it.value.clone().marked(secrecy(argument.marks()))),
@@ -177,7 +176,7 @@ fn member(call: &mut Call<'_, '_>) -> Outcome<Value> {
 fn count(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let is_counted = |it: &&Value| match call.arguments.get(1).filter(|wanted| !is_undef(wanted)) {
         Some(wanted) => ruby_equals(it, wanted),
-        None => !is_undef(it) && text_of(it).is_none_or(|text| !text.is_empty()),
+        None => !is_blank(it),
     };
     match call.view(0) {
         View::Array(list) => Ok(integer(list.iter().filter(is_counted).count())),
@@ -286,7 +285,7 @@ fn grep(call: &mut Call<'_, '_>, keeps_matches: bool) -> Outcome<Value> {
 }
 
 fn affixed(call: &Call<'_, '_>, join: fn(&str, &str) -> String) -> Outcome<Value> {
-    let affix = if call.has(1) { call.string(1)? } else { "" };
+    let affix = call.string_or(1, "")?;
     let changed = |value: &Value| Value::string(join(&ruby(value), affix));
     match call.view(0) {
         View::Array(list) => Ok(value::array(list.iter().map(changed))),
@@ -396,4 +395,8 @@ fn sort_by(call: &mut Call<'_, '_>) -> Outcome<Value> {
     } else {
         like_subject(call, items.map(|(_, it)| it).collect())
     })
+}
+
+fn is_blank(value: &Value) -> bool {
+    is_undef(value) || text_of(value).is_some_and(ArcStr::is_empty)
 }

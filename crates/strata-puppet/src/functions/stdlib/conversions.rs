@@ -36,7 +36,7 @@ fn str2bool(call: &Call<'_, '_>) -> Outcome<bool> {
     if let View::Bool(bool) = call.view(0) {
         return Ok(bool);
     }
-    let text = if call.has(0) { call.string(0)? } else { "" };
+    let text = call.string_or(0, "")?;
     match text.to_ascii_lowercase().as_str() {
         "1" | "t" | "y" | "true" | "yes" => Ok(true),
         "" | "0" | "f" | "n" | "false" | "no" | "undef" | "undefined" => Ok(false),

@@ -64,7 +64,7 @@ fn changed(call: &Call<'_, '_>, change: fn(&str) -> String) -> Outcome<Value> {
 }
 
 fn basename(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    let suffix = if call.has(1) { call.string(1)? } else { "" };
+    let suffix = call.string_or(1, "")?;
     Ok(Value::string(paths::basename(call.string(0)?, suffix)))
 }
 
@@ -121,21 +121,19 @@ fn base64(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let decoded = |bytes: Result<Vec<u8>, _>| {
         bytes.ok().and_then(|it| String::from_utf8(it).ok()).ok_or(Stop::Unsupported)
     };
-    Ok(Value::string(
-        match (call.string(0)?, if call.has(2) { call.string(2)? } else { "default" }) {
-            ("encode", "default") => text
-                .as_bytes()
-                .chunks(BYTES_PER_LINE)
-                .map(|it| Base64::encode_string(it) + "\n")
-                .collect(),
-            ("encode", "strict") => Base64::encode_string(text.as_bytes()),
-            ("encode", "urlsafe") => Base64Url::encode_string(text.as_bytes()),
-            ("decode", "default") => decoded(Base64::decode_vec(&text.replace(is_space, "")))?,
-            ("decode", "strict") => decoded(Base64::decode_vec(text))?,
-            ("decode", "urlsafe") => decoded(Base64Url::decode_vec(text))?,
-            _ => return Err(call.error("does not know this action or this method")),
-        },
-    ))
+    Ok(Value::string(match (call.string(0)?, call.string_or(2, "default")?) {
+        ("encode", "default") => text
+            .as_bytes()
+            .chunks(BYTES_PER_LINE)
+            .map(|it| Base64::encode_string(it) + "\n")
+            .collect(),
+        ("encode", "strict") => Base64::encode_string(text.as_bytes()),
+        ("encode", "urlsafe") => Base64Url::encode_string(text.as_bytes()),
+        ("decode", "default") => decoded(Base64::decode_vec(&text.replace(is_space, "")))?,
+        ("decode", "strict") => decoded(Base64::decode_vec(text))?,
+        ("decode", "urlsafe") => decoded(Base64Url::decode_vec(text))?,
+        _ => return Err(call.error("does not know this action or this method")),
+    }))
 }
 
 fn join_keys_to_values(call: &mut Call<'_, '_>) -> Outcome<Value> {

@@ -107,7 +107,7 @@ fn last_segment(path: &Node) -> Option<&str> {
             ("+", [end]) => after_slash(end),
             _ => None,
         },
-        _ => literal(path)?.rsplit('/').next(),
+        _ => literal(path).map(path::file_name),
     }
 }
 
