@@ -1,16 +1,14 @@
 //! Evaluates a resource's attributes and nested blocks into one map.
 
 use strata_diagnostics::{Diagnostic, Span};
-use strata_eval::Scope;
 use strata_value::{Entry, Key, Map, Marks, Origin, Value};
 
 use super::keys::KEYS;
 use super::run::{Blocked, Run};
-use super::scope::{entry, object};
+use super::scope::{Site, entry, object};
 use crate::declaration::{Block, Body, Dynamic};
 use crate::expression::Expression;
 use crate::limits::MAX_BLOCKS;
-use crate::reference::Uses;
 
 /// The blocks of one type.
 struct BlockGroup {
@@ -24,29 +22,17 @@ struct BlockGroup {
 
 impl Run<'_> {
     /// Returns the attributes plus one list per block type, sorted by name.
-    pub(super) fn body(
-        &mut self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
-        body: &Body,
-    ) -> Result<Map, Blocked> {
-        let mut entries = self.entries(instance, uses, scope, body)?;
+    pub(super) fn body(&mut self, site: Site<'_>, body: &Body) -> Result<Map, Blocked> {
+        let mut entries = self.entries(site, body)?;
         entries.sort_by(|a, b| a.key.cmp_text(b.key));
         Ok(Map::new(entries))
     }
 
-    fn entries(
-        &mut self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
-        body: &Body,
-    ) -> Result<Vec<Entry>, Blocked> {
+    fn entries(&mut self, site: Site<'_>, body: &Body) -> Result<Vec<Entry>, Blocked> {
         let mut entries = Vec::with_capacity(body.attributes.len());
         let mut is_blocked = false;
         for attribute in &body.attributes {
-            match self.attribute(instance, uses, scope, attribute) {
+            match self.attribute(site, attribute) {
                 Ok(value) => entries.push(located(attribute.name, attribute.name_span, value)),
                 Err(Blocked) => is_blocked = true,
             }
@@ -59,10 +45,8 @@ impl Run<'_> {
                 types.len() - 1
             });
             let evaluated = match &block.dynamic {
-                None => self.block(instance, uses, scope, block, &block.labels, &mut types[at]),
-                Some(dynamic) => {
-                    self.dynamic(instance, uses, scope, block, dynamic, &mut types[at])
-                }
+                None => self.block(site, block, &block.labels, &mut types[at]),
+                Some(dynamic) => self.dynamic(site, block, dynamic, &mut types[at]),
             };
             is_blocked |= evaluated.is_err();
         }
@@ -78,14 +62,12 @@ impl Run<'_> {
 
     fn block(
         &mut self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
+        site: Site<'_>,
         block: &Block,
         labels: &[Key],
         of: &mut BlockGroup,
     ) -> Result<(), Blocked> {
-        let mut entries = self.entries(instance, uses, scope, &block.body)?;
+        let mut entries = self.entries(site, &block.body)?;
         if !labels.is_empty() {
             let labels: Vec<Value> = labels.iter().map(|label| label.to_value()).collect();
             entries.push(entry(KEYS.labels, Value::tuple(labels)));
@@ -96,14 +78,12 @@ impl Run<'_> {
 
     fn dynamic(
         &mut self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
+        site: Site<'_>,
         block: &Block,
         dynamic: &Dynamic,
         of: &mut BlockGroup,
     ) -> Result<(), Blocked> {
-        let (for_each, marks) = self.evaluate(instance, uses, scope, &dynamic.for_each)?.unmark();
+        let (for_each, marks) = self.evaluate(site, &dynamic.for_each)?.unmark();
         of.marks |= marks;
         let span = dynamic.for_each.span;
         self.check_decided(&for_each, span)?;
@@ -128,23 +108,17 @@ impl Run<'_> {
                 entry(KEYS.value, value.clone().marked(marks)),
             ];
             let iterator = entry(dynamic.iterator, Value::object(Map::new(item)));
-            let scope = scope.child().with_variables(Map::new(vec![iterator]));
-            let labels =
-                dynamic.labels.iter().map(|label| self.label(instance, uses, &scope, label));
+            let scope = site.scope.child().with_variables(Map::new(vec![iterator]));
+            let site = Site { scope: &scope, ..site };
+            let labels = dynamic.labels.iter().map(|label| self.label(site, label));
             let labels = labels.collect::<Result<Vec<Key>, Blocked>>()?;
-            self.block(instance, uses, &scope, block, &labels, of)?;
+            self.block(site, block, &labels, of)?;
         }
         Ok(())
     }
 
-    fn label(
-        &mut self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
-        label: &Expression,
-    ) -> Result<Key, Blocked> {
-        let value = self.evaluate(instance, uses, scope, label)?;
+    fn label(&mut self, site: Site<'_>, label: &Expression) -> Result<Key, Blocked> {
+        let value = self.evaluate(site, label)?;
         self.check_decided(&value, label.span)?;
         if let Some(text) = value.as_str() {
             return Ok(Key::new(text));

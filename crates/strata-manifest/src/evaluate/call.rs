@@ -15,13 +15,7 @@ use crate::declaration::Call;
 use crate::limits::MAX_DECLARATIONS;
 
 impl Run<'_> {
-    pub(super) fn calls(&mut self, instance: usize, at: usize) {
-        if let Ok(called) = self.called(instance, at) {
-            self.instances[instance].calls[at] = called;
-        }
-    }
-
-    fn called(&mut self, instance: usize, at: usize) -> Result<Called, Blocked> {
+    pub(super) fn calls(&mut self, instance: usize, at: usize) -> Result<Called, Blocked> {
         let call = &self.module(instance).calls[at];
         if let Some(control) = &call.control
             && !self.is_enabled(instance, control)?
@@ -76,13 +70,7 @@ impl Run<'_> {
     }
 
     /// Combines the outputs of all instances of a call into one value.
-    pub(super) fn whole(&mut self, instance: usize, at: usize) {
-        if let Ok(slot) = self.whole_value(instance, at) {
-            self.instances[instance].wholes[at] = slot;
-        }
-    }
-
-    fn whole_value(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
+    pub(super) fn whole(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
         let call = &self.module(instance).calls[at];
         let Called::Known(children) = &self.instances[instance].calls[at] else {
             return Err(Blocked);

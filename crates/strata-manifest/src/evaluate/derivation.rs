@@ -19,9 +19,10 @@ use std::collections::HashSet;
 use strata_diagnostics::Span;
 use strata_value::{Key, Map, Path, Step as PathStep, Value};
 
-use super::inspection::{Inspected, Inspection};
+use super::inspection::Inspection;
 use super::instance::{Declared, Slot};
 use super::keys::KEYS;
+use super::resource::Evaluated;
 use crate::InstanceKey;
 use crate::declaration::{Body, Call, Control, Expansion};
 use crate::reference::{Target, Use, Uses};
@@ -68,7 +69,7 @@ impl Inspection<'_> {
 
     /// Explains why a resource is there: the `control`, `for_each` and `count` of itself and of the calls around it.
     pub fn of_presence(&self, id: &str) -> Vec<Step> {
-        let Some(Inspected { place, .. }) = self.resource(id) else { return Vec::new() };
+        let Some(Evaluated { place, .. }) = self.resource(id) else { return Vec::new() };
         let declaration = &self.module(place.instance).resources[place.declaration];
         let (control, expansion) = (declaration.control.as_ref(), declaration.expansion.as_ref());
         let mut first = meta_arguments("", place.instance, control, expansion);
@@ -88,7 +89,7 @@ impl Inspection<'_> {
         self.follow(at.map(|at| self.output(0, at, &[])).into_iter().collect())
     }
 
-    fn resource(&self, id: &str) -> Option<&Inspected> {
+    fn resource(&self, id: &str) -> Option<&Evaluated> {
         self.resources.iter().find(|it| &*it.resource.id == id)
     }
 
@@ -230,8 +231,8 @@ impl Inspection<'_> {
     }
 
     /// Most references to a whole resource only want its id. So of its attributes, only the unknown ones are followed.
-    fn parts_of<'i>(&'i self, resource: &'i Inspected, path: &[PathStep]) -> Vec<Pending<'i>> {
-        let Inspected { resource: evaluated, handle, .. } = resource;
+    fn parts_of<'i>(&'i self, resource: &'i Evaluated, path: &[PathStep]) -> Vec<Pending<'i>> {
+        let Evaluated { resource: evaluated, handle, .. } = resource;
         let attribute = |name: Key, path| {
             self.attribute(resource, name, format!("{}.{name}", evaluated.id), path)
         };
@@ -250,7 +251,7 @@ impl Inspection<'_> {
 
     fn attribute<'i>(
         &'i self,
-        Inspected { resource, place, .. }: &'i Inspected,
+        Evaluated { resource, place, .. }: &'i Evaluated,
         name: Key,
         shown: String,
         path: &[PathStep],

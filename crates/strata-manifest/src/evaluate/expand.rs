@@ -7,7 +7,7 @@ use strata_value::{Key, Kind, Map, Value};
 
 use super::keys::KEYS;
 use super::run::{Blocked, Run};
-use super::scope::{entry, object};
+use super::scope::{entry, object, sensitive};
 use crate::declaration::{Expansion, ExpansionKind};
 use crate::limits::MAX_INSTANCES;
 use crate::{BY_CONTENT, InstanceKey};
@@ -63,8 +63,9 @@ pub(super) fn combine(
 }
 
 fn for_each(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
+    let secret = || sensitive("`for_each`", "its keys would appear in instance names").into();
     if !value.marks().is_empty() {
-        return Err(secret("for_each", "its keys would appear in instance names"));
+        return Err(secret());
     }
     let named = |name: Key, content: &Value| {
         let each = vec![entry(KEYS.key, name.to_value()), entry(KEYS.value, content.clone())];
@@ -78,9 +79,7 @@ fn for_each(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
         Kind::Set(elements) => {
             let name = |element: &Value| match element.kind() {
                 Kind::String(text) => Ok(named(Key::text(text), element)),
-                Kind::Marked(_) => {
-                    Err(secret("for_each", "its keys would appear in instance names"))
-                }
+                Kind::Marked(_) => Err(secret()),
                 _ => Err(not_iterable("a set whose elements are not strings").into()),
             };
             elements.iter().map(name).collect::<Result<_, _>>()?
@@ -100,7 +99,7 @@ fn for_each(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
 
 fn count(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
     if !value.marks().is_empty() {
-        return Err(secret("count", "the number of instances would reveal the value"));
+        return Err(sensitive("`count`", "the number of instances would reveal the value").into());
     }
     if value.as_number().is_none() {
         let message = format!("`count` must be a number, found {}", value.kind_phrase());
@@ -128,14 +127,6 @@ fn not_iterable(what: &str) -> Diagnostic {
     Diagnostic::error("config-expansion", message).note(
         "every instance needs a name, so `for_each` takes a map, an object or a set of strings",
     )
-}
-
-fn secret(argument: &str, why: &str) -> ExpansionError {
-    let error = Diagnostic::error("config-sensitive", format!("`{argument}` is sensitive"));
-    error
-        .note(why)
-        .hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret")
-        .into()
 }
 
 fn too_many() -> ExpansionError {

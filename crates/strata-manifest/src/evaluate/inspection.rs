@@ -5,17 +5,16 @@ use std::sync::atomic::AtomicBool;
 use strata_diagnostics::Span;
 use strata_eval::TemplateTrace;
 use strata_files::Files as _;
-use strata_value::{Key, Map, SecretTrail, Value};
+use strata_value::{Map, SecretTrail, Value};
 
 use super::instance::{Instance, Slot};
 use super::listed::Listed;
-use super::resource::{Place, in_order};
+use super::resource::Evaluated;
 use super::run::Run;
 use crate::declaration::Module;
 use crate::failure::failure;
-use crate::functions::{self, Collected};
 use crate::layers::opaque;
-use crate::{Catalog, Configuration, Failure, Resource};
+use crate::{Catalog, Configuration, Draft, Failure, Resource};
 
 /// The result of [`Configuration::inspect`]. It can say what each attribute is computed from.
 pub struct Inspection<'c> {
@@ -25,19 +24,13 @@ pub struct Inspection<'c> {
     pub(super) values: Map,
     pub(super) instances: Vec<Instance>,
     /// In the order of evaluation, which `instances` refer to.
-    pub(super) resources: Vec<Inspected>,
+    pub(super) resources: Vec<Evaluated>,
     pub(super) listed: Listed,
     catalog: Catalog,
     has_remote_assets: bool,
     concealed: Vec<Value>,
     trail: SecretTrail,
     has_undecided_validation: bool,
-}
-
-pub(super) struct Inspected {
-    pub(super) resource: Resource,
-    pub(super) handle: Value,
-    pub(super) place: Place,
 }
 
 impl Configuration {
@@ -48,27 +41,12 @@ impl Configuration {
     pub fn inspect(&self, facts: &Value, values: &Map) -> Result<Inspection<'_>, Failure> {
         self.check_inventory()?;
         let interrupt = AtomicBool::new(false);
-        let mut run = Run::new(self, facts, &interrupt, Some(Listed::default()));
+        let mut run = Run::new(self, facts, &interrupt, Some(Listed::default()), None);
         let values_of_run = run.with_unknown_ciphertext(values);
         let mut run = run.all_tasks(&values_of_run).map_err(failure)?;
 
-        let mut resources = Vec::with_capacity(run.resources.len());
-        for evaluated in &run.resources {
-            resources.push(Inspected {
-                resource: evaluated.resource.clone(),
-                handle: evaluated.handle.clone(),
-                place: evaluated.place.clone(),
-            });
-        }
-        let outputs = run.outputs();
-        let Collected { assets, remote } = run.collected.take();
-        let catalog = Catalog {
-            outputs,
-            resources: in_order(run.resources),
-            assets,
-            guessed: run.guessed,
-            facts: None,
-        };
+        let resources = run.resources.clone();
+        let Draft { catalog, remote } = run.take_draft();
         Ok(Inspection {
             configuration: self,
             facts: facts.clone(),
@@ -90,9 +68,8 @@ impl Inspection<'_> {
     pub fn trace_templates(&self) -> TemplateTrace {
         let interrupt = AtomicBool::new(false);
         let trace = TemplateTrace::default();
-        let mut run = Run::new(self.configuration, &self.facts, &interrupt, None);
-        run.trace = Some(trace.clone());
-        run.trace_template_files();
+        let mut run =
+            Run::new(self.configuration, &self.facts, &interrupt, None, Some(trace.clone()));
         let values = run.with_unknown_ciphertext(&self.values);
         run.possible_tasks(&values);
         trace
@@ -100,25 +77,6 @@ impl Inspection<'_> {
 }
 
 impl Run<'_> {
-    /// Builds `templatefile` again for each module, so that it has the trace.
-    fn trace_template_files(&mut self) {
-        let configuration = self.configuration;
-        for (at, module) in configuration.modules.iter().enumerate() {
-            let per_host = functions::per_host(
-                &configuration.cache,
-                &module.directory,
-                &configuration.functions[at],
-                &self.collected,
-                self.trace.as_ref(),
-            );
-            for name in per_host.names() {
-                if let Some(function) = per_host.get(Key::new(name)) {
-                    self.functions[at].insert(name, function.clone());
-                }
-            }
-        }
-    }
-
     /// Prepares the variables for a run without a key.
     fn with_unknown_ciphertext(&mut self, values: &Map) -> Map {
         self.has_opaque_values = values.iter().any(|entry| entry.value.contains_capsule());

@@ -10,6 +10,7 @@ use super::instance::Declared;
 use super::keys::KEYS;
 use super::resource::sorted;
 use super::run::{Blocked, Run};
+use super::scope::{Site, sensitive};
 use super::subscribe::Listed;
 use crate::declaration::Notify;
 
@@ -47,7 +48,8 @@ impl Run<'_> {
                     return Err(Blocked);
                 }
                 let scope = scope.child().with_variables(each.unwrap_or_default());
-                let value = run.attribute(instance, &notify.uses, &scope, &notify.attribute)?;
+                let site = Site { instance, uses: &notify.uses, scope: &scope };
+                let value = run.attribute(site, &notify.attribute)?;
                 run.add_edges(notifier as usize, notify, value, &referenced)?;
             }
             Ok(())
@@ -70,12 +72,8 @@ impl Run<'_> {
             return Ok(());
         };
         if !marks.is_empty() {
-            return Err(self.fail(
-                Diagnostic::error("config-sensitive", "`notify` is sensitive")
-                    .at(span, "")
-                    .note("the order of the resources would reveal the value")
-                    .hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret"),
-            ));
+            let why = "the order of the resources would reveal the value";
+            return Err(self.fail(sensitive("`notify`", why).at(span, "")));
         }
         let targets: Vec<usize> = ids.into_iter().map(|id| self.by_id[id]).collect();
         self.count_dependencies(targets.len(), span)?;

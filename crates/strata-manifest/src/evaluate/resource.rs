@@ -12,13 +12,14 @@ use super::expand::combine;
 use super::instance::{Declared, find};
 use super::keys::{KEYS, suffix};
 use super::run::{Blocked, Run};
-use super::scope::{entry, object};
+use super::scope::{Site, entry, object, sensitive};
 use crate::declaration::{Control, Resource as Declaration};
 use crate::expression::Expression;
 use crate::reference::{Target, Uses};
 use crate::{BY_CONTENT, InstanceKey, Resource};
 
 /// An evaluated resource instance.
+#[derive(Clone)]
 pub(super) struct Evaluated {
     /// `depends_on` stays empty until [`in_order`] fills it.
     pub(super) resource: Resource,
@@ -41,13 +42,7 @@ pub(super) struct Place {
 
 impl Run<'_> {
     /// Evaluates the `control` block first, then the instances.
-    pub(super) fn resource(&mut self, instance: usize, at: usize) {
-        if let Ok(declared) = self.declared(instance, at) {
-            self.instances[instance].resources[at] = declared;
-        }
-    }
-
-    fn declared(&mut self, instance: usize, at: usize) -> Result<Declared, Blocked> {
+    pub(super) fn resource(&mut self, instance: usize, at: usize) -> Result<Declared, Blocked> {
         let declaration = &self.module(instance).resources[at];
         if let Some(control) = &declaration.control
             && !self.is_enabled(instance, control)?
@@ -65,12 +60,12 @@ impl Run<'_> {
                 if run.should_stop() {
                     return Err(Blocked);
                 }
-                let scope = scope.child();
                 let scope = match each.clone() {
-                    Some(each) => scope.with_variables(each),
-                    None => scope,
+                    Some(each) => scope.child().with_variables(each),
+                    None => scope.child(),
                 };
-                match run.body(instance, &declaration.uses, &scope, &declaration.body) {
+                let site = Site { instance, uses: &declaration.uses, scope: &scope };
+                match run.body(site, &declaration.body) {
                     Ok(map) => attributes.push((key, each, map)),
                     Err(Blocked) => is_blocked = true,
                 }
@@ -109,12 +104,9 @@ impl Run<'_> {
     fn condition(&mut self, value: &Value, expression: &Expression) -> Result<bool, Blocked> {
         let value = &value.reveal(BY_CONTENT);
         if !value.marks().is_empty() {
-            return Err(self.fail(
-                Diagnostic::error("config-sensitive", "the `control` condition is sensitive")
-                    .at(expression.span, "")
-                    .note("the presence of the resource would reveal the value")
-                    .hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret"),
-            ));
+            let why = "the presence of the resource would reveal the value";
+            let error = sensitive("the `control` condition", why);
+            return Err(self.fail(error.at(expression.span, "")));
         }
         self.check_decided(value, expression.span)?;
         value.as_bool().ok_or_else(|| {

@@ -68,7 +68,8 @@ pub(crate) fn run(
     interrupt: &AtomicBool,
 ) -> Result<Draft, Vec<Diagnostic>> {
     Work::Evaluation.add();
-    Run::new(configuration, facts, interrupt, None).all_tasks(values).map(Run::draft)
+    let mut run = Run::new(configuration, facts, interrupt, None, None).all_tasks(values)?;
+    Ok(run.take_draft())
 }
 
 impl<'r> Run<'r> {
@@ -77,6 +78,7 @@ impl<'r> Run<'r> {
         facts: &'r Value,
         interrupt: &'r AtomicBool,
         listed: Option<Listed>,
+        trace: Option<TemplateTrace>,
     ) -> Self {
         let collected = Assets::default();
         let concealed = Concealed::default();
@@ -90,7 +92,7 @@ impl<'r> Run<'r> {
                 &module.directory,
                 shared,
                 &collected,
-                None,
+                trace.as_ref(),
             );
             all.insert("sensitive", sensitive.clone());
             all.insert("nonsensitive", nonsensitive.clone());
@@ -112,7 +114,7 @@ impl<'r> Run<'r> {
             functions: functions.map(per_host).collect(),
             concealed,
             listed,
-            trace: None,
+            trace,
             collected,
             instances: Vec::new(),
             by_path: vec![Vec::new(); configuration.tree.paths.len()],
@@ -146,7 +148,7 @@ impl<'r> Run<'r> {
                 if self.instances[instance].is_invalid {
                     self.validate_only(instance, *task);
                 } else {
-                    self.task(instance, *task);
+                    _ = self.task(instance, *task);
                 }
             }
         }
@@ -166,32 +168,38 @@ impl<'r> Run<'r> {
         self.root_variables(values);
     }
 
-    fn task(&mut self, instance: usize, task: Task) {
+    /// Runs a task and stores its result. Callers may ignore a failure: it is already reported, and
+    /// the result stays `Failed`.
+    fn task(&mut self, instance: usize, task: Task) -> Result<(), Blocked> {
         match task {
             // The caller supplied the root module's variables.
             Task::Variable(_) if instance == 0 => {}
-            Task::Variable(at) => self.argument(instance, at),
-            Task::Local(at) => self.local(instance, at),
-            Task::Instances(at) => self.calls(instance, at),
-            Task::Whole(at) => self.whole(instance, at),
+            Task::Variable(at) => {
+                self.instances[instance].variables[at] = self.argument(instance, at)?;
+            }
+            Task::Local(at) => self.instances[instance].locals[at] = self.local(instance, at)?,
+            Task::Instances(at) => self.instances[instance].calls[at] = self.calls(instance, at)?,
+            Task::Whole(at) => self.instances[instance].wholes[at] = self.whole(instance, at)?,
             Task::Everything(_) => {}
-            Task::Resource(at) => self.resource(instance, at),
-            Task::Output(at) => self.output(instance, at),
+            Task::Resource(at) => {
+                self.instances[instance].resources[at] = self.resource(instance, at)?;
+            }
+            Task::Output(at) => self.instances[instance].outputs[at] = self.output(instance, at)?,
             Task::Validation(at, nth) => self.validation(instance, at, nth),
-            // No other task needs its result, and its errors are already reported.
-            Task::Notify(at) => _ = self.notify(instance, at),
+            Task::Notify(at) => self.notify(instance, at)?,
         }
+        Ok(())
     }
 
     /// After a variable fails validation, looks only for other invalid variables. Any other error
     /// could be a consequence of the first.
     fn validate_only(&mut self, instance: usize, task: Task) {
         match task {
-            Task::Variable(_) | Task::Validation(..) => self.task(instance, task),
+            Task::Variable(_) | Task::Validation(..) => _ = self.task(instance, task),
             // A condition may refer to it.
             Task::Local(_) => {
                 let reported = std::mem::take(&mut self.errors);
-                self.task(instance, task);
+                _ = self.task(instance, task);
                 self.errors = reported;
             }
             _ => {}
@@ -213,14 +221,12 @@ impl<'r> Run<'r> {
         &configuration.modules[path.module]
     }
 
-    fn draft(mut self) -> Draft {
+    pub(super) fn take_draft(&mut self) -> Draft {
         let outputs = self.outputs();
         let Collected { assets, remote } = self.collected.take();
-        let resources = super::resource::in_order(self.resources);
-        Draft {
-            catalog: Catalog { outputs, resources, assets, guessed: self.guessed, facts: None },
-            remote,
-        }
+        let resources = super::resource::in_order(std::mem::take(&mut self.resources));
+        let guessed = std::mem::take(&mut self.guessed);
+        Draft { catalog: Catalog { outputs, resources, assets, guessed, facts: None }, remote }
     }
 }
 

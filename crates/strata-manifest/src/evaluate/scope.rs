@@ -14,6 +14,16 @@ use crate::types::Mismatch;
 pub(super) const LEFT_OUT: Code = "config-left-out";
 pub(crate) const OPAQUE: Code = "config-opaque";
 
+/// Where an expression is evaluated.
+#[derive(Clone, Copy)]
+pub(super) struct Site<'s> {
+    /// The module instance.
+    pub(super) instance: usize,
+    /// The references of the declaration that contains the expression.
+    pub(super) uses: &'s Uses,
+    pub(super) scope: &'s Scope<'s>,
+}
+
 pub(super) fn entry(key: Key, value: Value) -> Entry {
     Entry { key, key_origin: Origin::NONE, value }
 }
@@ -63,21 +73,19 @@ impl Run<'_> {
         expression: &Expression,
     ) -> Result<Value, Blocked> {
         self.with_scope(instance, uses, each, |run, scope| {
-            run.evaluate(instance, uses, scope, expression)
+            run.evaluate(Site { instance, uses, scope }, expression)
         })?
     }
 
     pub(super) fn evaluate(
         &mut self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
+        site: Site<'_>,
         expression: &Expression,
     ) -> Result<Value, Blocked> {
-        let result = expression.program.evaluate(scope);
+        let result = expression.program.evaluate(site.scope);
         self.collected.locate_new(expression.span);
         if let Some(listed) = &mut self.listed {
-            listed.record(instance, expression.span, scope);
+            listed.record(site.instance, expression.span, site.scope);
         }
         match result {
             Ok(value) if self.has_opaque_values || !value.contains_unknown() => Ok(value),
@@ -88,7 +96,7 @@ impl Run<'_> {
             )),
             Err(errors) => {
                 for error in errors {
-                    let error = self.explained(instance, uses, error);
+                    let error = self.explained(site, error);
                     self.errors.push(error);
                 }
                 Err(Blocked)
@@ -135,11 +143,11 @@ impl Run<'_> {
     }
 
     /// Substitutes a clearer error if the cause is a reference to a disabled resource or module.
-    pub(super) fn explained(&self, instance: usize, uses: &Uses, error: Diagnostic) -> Diagnostic {
+    pub(super) fn explained(&self, site: Site<'_>, error: Diagnostic) -> Diagnostic {
         let Some(span) = error.primary.as_ref().map(|label| label.span) else { return error };
-        let asked = uses.list.iter().filter(|used| used.name_span == span);
+        let asked = site.uses.list.iter().filter(|used| used.name_span == span);
         for used in asked {
-            let (of, module) = (&self.instances[instance], self.module(instance));
+            let (of, module) = (&self.instances[site.instance], self.module(site.instance));
             match used.target {
                 Target::Resource(at, _) => {
                     if let Declared::Disabled(control) = of.resources[at] {
@@ -225,6 +233,13 @@ impl Run<'_> {
         };
         Ok(object(outputs.iter().map(output).collect::<Result<_, _>>()?))
     }
+}
+
+/// The error for a secret that would decide which resources there are, or their order.
+pub(super) fn sensitive(subject: &str, why: &str) -> Diagnostic {
+    Diagnostic::error("config-sensitive", format!("{subject} is sensitive"))
+        .note(why)
+        .hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret")
 }
 
 fn disabled(address: &str, control: Span, used: Span) -> Diagnostic {

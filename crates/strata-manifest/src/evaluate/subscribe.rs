@@ -2,16 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use strata_eval::Scope;
 use strata_value::{Map, Marks, Value};
 
 use super::dependencies::{Dependencies, Union};
 use super::keys::KEYS;
 use super::run::{Blocked, Run};
-use super::scope::LEFT_OUT;
+use super::scope::{LEFT_OUT, Site};
 use crate::declaration::Attribute;
 use crate::expression::Expression;
-use crate::reference::{Target, Uses};
+use crate::reference::Target;
 
 /// The resources in a value, and the marks of the collections around them.
 pub(super) struct Listed<'r> {
@@ -23,54 +22,44 @@ impl Run<'_> {
     /// Evaluates an attribute. Only `subscribe` and `notify` may list resources that `control` left out.
     pub(super) fn attribute(
         &mut self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
+        site: Site<'_>,
         attribute: &Attribute,
     ) -> Result<Value, Blocked> {
         let stand_in = |part| {
-            let is_left_out = self.is_left_out(instance, uses, scope, part);
-            if is_left_out { Some(Value::NULL) } else { self.bare_module(instance, uses, part) }
+            let is_left_out = self.is_left_out(site, part);
+            if is_left_out { Some(Value::NULL) } else { self.bare_module(site, part) }
         };
         let replaced: Vec<_> = attribute.parts.iter().map(stand_in).collect();
         if replaced.iter().all(Option::is_none) {
-            return self.evaluate(instance, uses, scope, &attribute.value);
+            return self.evaluate(site, &attribute.value);
         }
         let mut values = Vec::new();
         for (part, stand_in) in attribute.parts.iter().zip(replaced) {
-            values.push(stand_in.map_or_else(|| self.evaluate(instance, uses, scope, part), Ok)?);
+            values.push(stand_in.map_or_else(|| self.evaluate(site, part), Ok)?);
         }
         values.retain(|value| !value.is_null());
         Ok(Value::tuple(values))
     }
 
     /// A module without outputs would silently subscribe to nothing. Its address gets a warning.
-    fn bare_module(&self, instance: usize, uses: &Uses, part: &Expression) -> Option<Value> {
-        let reference = uses.list.iter().find(|found| found.span == part.span)?;
+    fn bare_module(&self, site: Site<'_>, part: &Expression) -> Option<Value> {
+        let reference = site.uses.list.iter().find(|found| found.span == part.span)?;
         let Target::Whole(call) = reference.target else { return None };
-        let call = &self.module(instance).calls[call];
+        let call = &self.module(site.instance).calls[call];
         let has_outputs = !self.configuration.modules[call.module].outputs.is_empty();
         (!has_outputs).then(|| Value::text(&format!("module.{}", call.name)))
     }
 
     /// A part that also refers to an enabled resource stays an error: dropping it would lose a refresh.
-    fn is_left_out(
-        &self,
-        instance: usize,
-        uses: &Uses,
-        scope: &Scope<'_>,
-        part: &Expression,
-    ) -> bool {
-        let Err(errors) = part.program.evaluate(scope) else { return false };
+    fn is_left_out(&self, site: Site<'_>, part: &Expression) -> bool {
+        let Err(errors) = part.program.evaluate(site.scope) else { return false };
         let range = part.span.start..part.span.end;
         let mut enabled = Union::default();
-        for used in uses.list.iter().filter(|used| range.contains(&used.span.start)) {
-            self.join_one(instance, used.target, &Dependencies::NONE, &mut enabled);
+        for used in site.uses.list.iter().filter(|used| range.contains(&used.span.start)) {
+            self.join_one(site.instance, used.target, &Dependencies::NONE, &mut enabled);
         }
         enabled.is_empty()
-            && errors
-                .into_iter()
-                .all(|error| self.explained(instance, uses, error).code == LEFT_OUT)
+            && errors.into_iter().all(|error| self.explained(site, error).code == LEFT_OUT)
     }
 
     /// Replaces the resources in `subscribe` with a sorted list of their ids.

@@ -32,13 +32,7 @@ impl<'r> Run<'r> {
     }
 
     /// Sets a called module's variable from its argument or its default.
-    pub(super) fn argument(&mut self, instance: usize, at: usize) {
-        if let Ok(slot) = self.argument_value(instance, at) {
-            self.instances[instance].variables[at] = slot;
-        }
-    }
-
-    fn argument_value(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
+    pub(super) fn argument(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
         let variable = &self.module(instance).variables[at].declared;
         let Some((parent, argument)) = self.given(instance, variable) else {
             let default = variable.default.as_ref().ok_or(Blocked)?.complete.clone();
@@ -127,22 +121,14 @@ impl<'r> Run<'r> {
         Some(error.at(validation.condition.span, "this condition is false"))
     }
 
-    pub(super) fn local(&mut self, instance: usize, at: usize) {
+    pub(super) fn local(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
         let local = &self.module(instance).locals[at];
-        if let Ok(value) = self.value(instance, &local.uses, None, &local.value)
-            && let Ok(dependencies) = self.dependencies(instance, &local.uses, &Dependencies::NONE)
-        {
-            self.instances[instance].locals[at] = named_slot(local.name, value, dependencies);
-        }
+        let value = self.value(instance, &local.uses, None, &local.value)?;
+        let dependencies = self.dependencies(instance, &local.uses, &Dependencies::NONE)?;
+        Ok(named_slot(local.name, value, dependencies))
     }
 
-    pub(super) fn output(&mut self, instance: usize, at: usize) {
-        if let Ok(slot) = self.output_value(instance, at) {
-            self.instances[instance].outputs[at] = slot;
-        }
-    }
-
-    fn output_value(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
+    pub(super) fn output(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
         let output = &self.module(instance).outputs[at];
         let expression = output.value.as_ref().ok_or(Blocked)?;
         let mut value = self.value(instance, &output.uses, None, expression)?;
