@@ -6,7 +6,6 @@ use std::sync::Arc;
 use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostic, Span};
 
-use crate::bundle::Hex;
 use crate::{Asset, Catalog, Failure, health_check};
 
 /// The result of [`Configuration::draft`](crate::Configuration::draft).
@@ -54,7 +53,7 @@ impl RemoteAsset {
 
     /// In lowercase hexadecimal.
     pub fn sha256(&self) -> String {
-        Hex(&self.sha256).to_string()
+        hex::encode(self.sha256)
     }
 
     /// The expression that calls `asset`. Do not quote it, because the address may have a token.
@@ -69,7 +68,7 @@ impl RemoteAsset {
             return Ok(());
         }
         let error = Diagnostic::error("config-asset-fetch", format!("{self} has another SHA-256"))
-            .note(format!("found {}", Hex(&found)))
+            .note(format!("found {}", hex::encode(found)))
             .hint("if you trust the new content, put its SHA-256 in the call of `asset`");
         Err(Failure::of_operation(error))
     }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{SourceFile, Span};
 use strata_eval::Program;
+use strata_eval::body::Attribute;
 use strata_eval::static_analysis::{StepKind, Traversal, variables_and_calls};
 use strata_syntax::schema;
 
@@ -23,6 +24,16 @@ pub(crate) struct RawReference {
 impl Expression {
     pub(crate) fn new(syntax: schema::Expression<'_>, file: &SourceFile) -> Self {
         Self { program: Program::of(syntax, file), span: file.span(syntax.range()) }
+    }
+
+    /// Lowers the value of an argument, and adds its references to `references`.
+    pub(crate) fn read(
+        argument: &Attribute<'_>,
+        references: &mut Vec<RawReference>,
+    ) -> Option<Self> {
+        let (syntax, file) = (argument.expression.syntax()?, argument.expression.file());
+        references.extend(RawReference::all(syntax, file));
+        Some(Self::new(syntax, file))
     }
 }
 

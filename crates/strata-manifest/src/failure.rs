@@ -47,18 +47,13 @@ impl Failure {
     pub fn and(self, other: Self) -> Self {
         let is_configuration = [self.cause, other.cause].contains(&Cause::Configuration);
         let cause = if is_configuration { Cause::Configuration } else { Cause::Operation };
-        let mut all = Diagnostics::new();
-        all.extend(self.diagnostics);
-        all.extend(other.diagnostics);
-        Self::new(all, cause)
+        Self::new(self.diagnostics.into_iter().chain(other.diagnostics).collect(), cause)
     }
 }
 
 impl From<Failure> for Diagnostics {
     fn from(failure: Failure) -> Self {
-        let mut all = Self::new();
-        all.extend(failure.diagnostics);
-        all
+        Self::from_iter(failure.diagnostics)
     }
 }
 
@@ -86,8 +81,7 @@ pub(crate) fn file_code(error: &FileError) -> &'static str {
 /// Derives the cause from the errors' codes. [`Cause::Configuration`] takes precedence.
 pub(crate) fn failure(diagnostics: Vec<Diagnostic>) -> Failure {
     let is_operation = diagnostics.iter().all(|error| OPERATION.contains(&error.code));
-    let mut all = Diagnostics::new();
-    all.extend(diagnostics);
+    let all = Diagnostics::from_iter(diagnostics);
     if is_operation { Failure::of_operation(all) } else { Failure::of_configuration(all) }
 }
 

@@ -4,7 +4,6 @@ use std::fmt;
 
 use strata_diagnostics::Diagnostic;
 
-use super::digest::Hex;
 use super::tar::ArchiveError;
 
 /// The input is not a bundle, or was modified after it was written.
@@ -57,7 +56,7 @@ impl fmt::Display for Damage {
         match &self.part {
             Part::Archive { offset } => write!(f, "byte {offset}: {problem}"),
             Part::Catalog => write!(f, "catalog: {problem}"),
-            Part::Asset { sha256 } => write!(f, "asset {}: {problem}", Hex(sha256)),
+            Part::Asset { sha256 } => write!(f, "asset {}: {problem}", hex::encode(sha256)),
         }
     }
 }

@@ -4,9 +4,9 @@ use std::fmt;
 
 use strata_value::json::JsonError;
 
-use super::digest::{Digest, Hex};
+use super::digest::Digest;
 use super::tar;
-use super::text::{self, MAX_DEPTH, Reason, WriteError};
+use super::text::{self, MAX_DEPTH};
 use crate::Catalog;
 
 pub(super) const CATALOG: &str = "catalog.json";
@@ -62,6 +62,15 @@ pub enum EncodeError {
     },
 }
 
+impl EncodeError {
+    pub(super) fn subject(&self) -> &str {
+        match self {
+            Self::Value { of, .. } | Self::TooDeep { of } => of,
+            Self::TooLarge { part, .. } => part,
+        }
+    }
+}
+
 impl fmt::Display for EncodeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -78,15 +87,6 @@ impl fmt::Display for EncodeError {
 }
 
 impl std::error::Error for EncodeError {}
-
-impl From<WriteError> for EncodeError {
-    fn from(WriteError { of, reason }: WriteError) -> Self {
-        match reason {
-            Reason::Json(reason) => Self::Value { of, reason },
-            Reason::TooDeep => Self::TooDeep { of },
-        }
-    }
-}
 
 /// Encodes a catalog as a bundle. Equal catalogs produce identical bytes, regardless of where their
 /// values came from.
@@ -133,5 +133,5 @@ fn encode_with(
 }
 
 pub(super) fn asset_name(sha256: &[u8; 32]) -> String {
-    format!("assets/{}", Hex(sha256))
+    format!("assets/{}", hex::encode(sha256))
 }

@@ -38,7 +38,7 @@ mod text;
 
 pub use damage::{Damage, Part};
 pub use digest::Digest;
-pub(crate) use digest::{Hex, from_hex};
+pub(crate) use digest::from_hex;
 pub use encode::{EncodeError, Encoded, Project, encode, encode_for, encode_in};
 pub use read::Bundle;
 pub use strata_diagnostics::messages::BUNDLES as PAGES;

@@ -75,7 +75,7 @@ impl Bundle {
     /// is set.
     pub fn catalog_json(&self, reveal: bool) -> String {
         let state = text::state(&self.catalog, reveal);
-        let state = state.ok().expect("`read` already encoded this catalog");
+        let state = state.expect("`read` already encoded this catalog");
         let guessed = text::guessed(&self.catalog);
         text::document(self.digest, self.host(), self.project(), &guessed, &state)
     }
@@ -138,7 +138,7 @@ fn check_canonical(
     document: &str,
 ) -> Result<Digest, Damage> {
     let state = text::state(catalog, true)
-        .map_err(|error| Damage::catalog(format!("{} has an invalid value", error.of)))?;
+        .map_err(|error| Damage::catalog(format!("{} has an invalid value", error.subject())))?;
     let digest = text::digest(&state);
     if text::document(digest, host, project, &text::guessed(catalog), &state) == document {
         return Ok(digest);

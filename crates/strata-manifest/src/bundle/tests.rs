@@ -86,7 +86,7 @@ const STATE: &str = concat!(
 );
 
 fn hex(bytes: [u8; 32]) -> String {
-    super::digest::Hex(&bytes).to_string()
+    hex::encode(bytes)
 }
 
 #[test]

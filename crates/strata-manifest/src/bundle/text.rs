@@ -7,10 +7,11 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
-use strata_value::json::{self, JsonError, Order};
+use strata_value::json::{self, Order};
 use strata_value::{Key, Map, Marks, Path, Step, Value};
 
-use super::digest::{Digest, Hex};
+use super::EncodeError;
+use super::digest::Digest;
 use super::encode::Project;
 use crate::{Catalog, InstanceKey, Output, Resource};
 
@@ -24,17 +25,6 @@ pub(super) const PRUNE: &str = "prune";
 
 /// The value of `naming` for a project that no site file names.
 pub(super) const GUESSED: &str = "guessed";
-
-pub(super) struct WriteError {
-    /// The output or resource, as messages name it.
-    pub(super) of: String,
-    pub(super) reason: Reason,
-}
-
-pub(super) enum Reason {
-    Json(JsonError),
-    TooDeep,
-}
 
 /// Uses the lowest version that has room for the names, so that earlier releases can read more bundles.
 pub(super) fn document(
@@ -100,7 +90,7 @@ pub(super) fn digest(state: &str) -> Digest {
 
 /// Serializes everything after the digest. Sensitive values become [`HIDDEN`] unless `reveal` is
 /// set.
-pub(super) fn state(catalog: &Catalog, reveal: bool) -> Result<String, WriteError> {
+pub(super) fn state(catalog: &Catalog, reveal: bool) -> Result<String, EncodeError> {
     let options = json::Options {
         order: Order::Sorted,
         reveal: if reveal { Marks::SENSITIVE | crate::IN_ARGUMENTS } else { Marks::NONE },
@@ -119,7 +109,7 @@ struct Writer {
 }
 
 impl Writer {
-    fn catalog(&mut self, catalog: &Catalog) -> Result<(), WriteError> {
+    fn catalog(&mut self, catalog: &Catalog) -> Result<(), EncodeError> {
         let mut outputs: Vec<&Output> = catalog.outputs.iter().collect();
         outputs.sort_by(|a, b| a.name.cmp_text(b.name));
         self.out.push_str(r#""outputs":{"#);
@@ -129,7 +119,7 @@ impl Writer {
         self.out.push_str(r#"],"assets":["#);
         for (at, (sha256, asset)) in catalog.assets.iter().enumerate() {
             self.comma(at);
-            let (sha256, size) = (Hex(sha256), asset.content.len());
+            let (sha256, size) = (hex::encode(sha256), asset.content.len());
             self.push(format_args!(r#"{{"sha256":"{sha256}","size":{size}}}"#));
         }
         self.out.push_str("]}");
@@ -137,7 +127,7 @@ impl Writer {
     }
 
     /// An output is sensitive as a whole, because the catalog has only one flag for it.
-    fn output(&mut self, output: &Output) -> Result<(), WriteError> {
+    fn output(&mut self, output: &Output) -> Result<(), EncodeError> {
         let sensitive = output.value.contains_marks();
         self.string(text_of(output.name));
         self.out.push_str(r#":{"value":"#);
@@ -145,13 +135,13 @@ impl Writer {
             self.string(HIDDEN);
         } else {
             let of = || format!("output `{}`", text_of(output.name));
-            self.value(&output.value).map_err(|reason| WriteError { of: of(), reason })?;
+            self.value(&output.value, of)?;
         }
         self.push(format_args!(r#","sensitive":{sensitive}}}"#));
         Ok(())
     }
 
-    fn resource(&mut self, resource: &Resource) -> Result<(), WriteError> {
+    fn resource(&mut self, resource: &Resource) -> Result<(), EncodeError> {
         self.out.push_str(r#"{"id":"#);
         self.string(&resource.id);
         self.out.push_str(r#","type":"#);
@@ -168,10 +158,7 @@ impl Writer {
         self.strings(resource.module.iter());
         self.out.push_str(r#","attributes":"#);
         let attributes = self.attributes(resource);
-        self.value(&Value::object(attributes.clone())).map_err(|reason| {
-            let of = format!("resource `{}`", resource.id);
-            WriteError { of, reason }
-        })?;
+        self.value(&Value::object(attributes.clone()), || format!("resource `{}`", resource.id))?;
         self.out.push_str(r#","sensitive":"#);
         self.sensitive(&attributes);
         self.out.push_str(r#","depends_on":"#);
@@ -213,11 +200,13 @@ impl Writer {
         self.out.push(']');
     }
 
-    fn value(&mut self, value: &Value) -> Result<(), Reason> {
+    /// Writes a value. `of` names its owner for an error.
+    fn value(&mut self, value: &Value, of: impl Fn() -> String) -> Result<(), EncodeError> {
         if value.depth() > MAX_DEPTH {
-            return Err(Reason::TooDeep);
+            return Err(EncodeError::TooDeep { of: of() });
         }
-        json::write_to(value, &self.options, &mut self.out).map_err(Reason::Json)
+        json::write_to(value, &self.options, &mut self.out)
+            .map_err(|reason| EncodeError::Value { of: of(), reason })
     }
 
     fn strings(&mut self, texts: impl Iterator<Item = impl AsRef<str>>) {
@@ -232,8 +221,8 @@ impl Writer {
     fn separated<T>(
         &mut self,
         items: &[T],
-        mut write: impl FnMut(&mut Self, &T) -> Result<(), WriteError>,
-    ) -> Result<(), WriteError> {
+        mut write: impl FnMut(&mut Self, &T) -> Result<(), EncodeError>,
+    ) -> Result<(), EncodeError> {
         for (at, item) in items.iter().enumerate() {
             self.comma(at);
             write(self, item)?;

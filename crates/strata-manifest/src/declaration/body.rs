@@ -61,8 +61,7 @@ impl Body {
             errors.extend(diagnostics);
             let attributes = attributes.iter().filter_map(|set| {
                 let syntax = set.expression.syntax()?;
-                references.extend(RawReference::all(syntax, set.expression.file()));
-                let value = Expression::new(syntax, set.expression.file());
+                let value = Expression::read(set, references)?;
                 let parts = if RESOURCE_LISTS.contains(&&*set.name) {
                     parts(syntax, set.expression.file())
                 } else {
@@ -129,7 +128,8 @@ impl Reader<'_> {
             let Some(value) = attribute.expression() else { continue };
             let name_span = self.file.span(attribute.name_range());
             spans.insert(attribute.name(), name_span);
-            let (name, value) = (Key::text(attribute.name()), self.expression(value));
+            let name = Key::text(attribute.name());
+            let value = self.expression(schema::Expression::Native(value));
             read.attributes.push(Attribute { name, name_span, value, parts: Vec::new() });
         }
         for block in body.blocks().filter(|block| !blocks.contains(&block.block_type())) {
@@ -177,7 +177,7 @@ impl Reader<'_> {
             return None;
         };
         let ty = ty.value().into_owned();
-        let for_each = self.schema_expression(found.attribute("for_each")?.expression?);
+        let for_each = self.expression(found.attribute("for_each")?.expression?);
         let iterator = match found.attribute("iterator").and_then(|set| set.expression) {
             None => ty.clone(),
             Some(name) => keyword(name).or_else(|| {
@@ -209,7 +209,7 @@ impl Reader<'_> {
         if let Some(set) = found.attribute("labels").and_then(|set| set.expression) {
             match list(set) {
                 Ok(elements) => {
-                    labels = elements.into_iter().map(|e| self.schema_expression(e)).collect();
+                    labels = elements.into_iter().map(|e| self.expression(e)).collect();
                 }
                 Err(error) => self.errors.push(error.diagnostic(self.file)),
             }
@@ -229,11 +229,7 @@ impl Reader<'_> {
         Some((labels, self.body(content.body()?, &[], &[])))
     }
 
-    fn expression(&mut self, expression: ast::Expression<'_>) -> Expression {
-        self.schema_expression(schema::Expression::Native(expression))
-    }
-
-    fn schema_expression(&mut self, expression: schema::Expression<'_>) -> Expression {
+    fn expression(&mut self, expression: schema::Expression<'_>) -> Expression {
         let free =
             |written: &RawReference| self.iterators.iter().all(|name| name != written.root());
         let found: Vec<RawReference> =

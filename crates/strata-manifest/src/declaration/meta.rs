@@ -4,7 +4,7 @@ use strata_diagnostics::{Diagnostic, Span};
 use strata_eval::body::Content;
 
 use super::schema;
-use crate::expression::{Expression, RawReference};
+use crate::expression::Expression;
 use crate::reference::Uses;
 
 /// Decides whether a resource or module exists on a host.
@@ -40,12 +40,7 @@ impl Control {
         }
         errors.extend(diagnostics);
         let mut references = Vec::new();
-        let mut part = |name: &str| {
-            let argument = &found.attribute(name)?.expression;
-            let (syntax, file) = (argument.syntax()?, argument.file());
-            references.extend(RawReference::all(syntax, file));
-            Some(Expression::new(syntax, file))
-        };
+        let mut part = |name: &str| Expression::read(found.attribute(name)?, &mut references);
         let (condition, exception) = (part("if"), part("unless"));
         let uses = Uses::written(references, None);
         Some(Self { span: block.def_span, condition, exception, uses })
@@ -90,9 +85,8 @@ impl Expansion {
             );
         }
         let kind = if for_each.is_some() { ExpansionKind::ForEach } else { ExpansionKind::Count };
-        let argument = &for_each.or(count)?.expression;
-        let (syntax, file) = (argument.syntax()?, argument.file());
-        let uses = Uses::written(RawReference::all(syntax, file), None);
-        Some(Self { kind, expression: Expression::new(syntax, file), uses })
+        let mut references = Vec::new();
+        let expression = Expression::read(for_each.or(count)?, &mut references)?;
+        Some(Self { kind, expression, uses: Uses::written(references, None) })
     }
 }

@@ -8,7 +8,7 @@ use strata_value::Key;
 
 use super::name::Names;
 use super::{Call, Output, Resource, Variable, schema};
-use crate::expression::{Expression, ModuleFile, RawReference, Syntax};
+use crate::expression::{Expression, ModuleFile, Syntax};
 use crate::reference::Uses;
 
 /// The declarations in a directory, sorted by name so that source order does not matter.
@@ -161,14 +161,13 @@ impl Reader {
         errors.extend(diagnostics);
         for set in attributes {
             let name = Key::text(&set.name);
-            let (Some(syntax), file) = (set.expression.syntax(), set.expression.file()) else {
-                continue;
-            };
+            let mut references = Vec::new();
+            let Some(value) = Expression::read(&set, &mut references) else { continue };
             if self.locals.add(name, &set.name, set.name_span, errors) {
                 self.module.locals.push(Local {
                     name,
-                    value: Expression::new(syntax, file),
-                    uses: Uses::written(RawReference::all(syntax, file), None),
+                    value,
+                    uses: Uses::written(references, None),
                 });
             }
         }

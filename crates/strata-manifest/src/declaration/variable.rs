@@ -6,7 +6,7 @@ use strata_value::Key;
 
 use super::schema;
 use crate::DefaultValue;
-use crate::expression::{Expression, RawReference};
+use crate::expression::Expression;
 use crate::reference::Uses;
 use crate::types::{self, Form, NoHandles, Type, TypeKind};
 
@@ -80,12 +80,7 @@ impl Validation {
         let (content, diagnostics) = block.body.content(&schema::VALIDATION);
         errors.extend(diagnostics);
         let mut references = Vec::new();
-        let mut part = |name: &str| {
-            let argument = &content.attribute(name)?.expression;
-            let (syntax, file) = (argument.syntax()?, argument.file());
-            references.extend(RawReference::all(syntax, file));
-            Some(Expression::new(syntax, file))
-        };
+        let mut part = |name: &str| Expression::read(content.attribute(name)?, &mut references);
         let (condition, message) = (part("condition"), part("error_message"));
         let uses = Uses::written(references, None);
         Some(Self { condition: condition?, message: message?, uses })
@@ -114,18 +109,16 @@ impl Output {
     pub(super) fn read(block: &Block<'_>, errors: &mut Vec<Diagnostic>) -> Self {
         let (content, diagnostics) = block.body.content(&schema::OUTPUT);
         errors.extend(diagnostics);
-        let syntax = content
-            .attribute("value")
-            .and_then(|value| Some((value.expression.syntax()?, value.expression.file())));
-        let references = syntax.map(|(syntax, file)| RawReference::all(syntax, file));
+        let mut references = Vec::new();
+        let value = content.attribute("value").and_then(|it| Expression::read(it, &mut references));
         if let Some(description) = content.attribute("description") {
             schema::literal_string(description, errors);
         }
         Self {
             name: Key::text(&block.labels[0].value),
             span: block.labels[0].span,
-            value: syntax.map(|(syntax, file)| Expression::new(syntax, file)),
-            uses: Uses::written(references.unwrap_or_default(), None),
+            value,
+            uses: Uses::written(references, None),
             ty: content.attribute("type").and_then(|ty| types::read(ty, errors)),
             sensitive: content
                 .attribute("sensitive")

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::Span;
-use strata_eval::{Accepts, Custom, FunctionError, OwnedParameter};
+use strata_eval::{Custom, FunctionError};
 use strata_value::{Key, Map, Type, Value};
 
 use super::cache::{Content, FileCache};
-use super::path_parameter;
-use crate::bundle::{Hex, from_hex};
+use super::{path_parameter, string_parameter};
+use crate::bundle::from_hex;
 use crate::{Asset, RemoteAsset};
 
 const SCHEMES: [&str; 3] = ["https://", "http://", "s3://"];
@@ -67,19 +67,14 @@ impl Assets {
 }
 
 fn sha256_attribute(digest: &[u8; 32]) -> (Key, Value) {
-    (Key::new("sha256"), Value::string(Hex(digest).to_string()))
+    (Key::new("sha256"), Value::string(hex::encode(digest)))
 }
 
 pub(super) fn file(cache: &Arc<FileCache>, directory: &str, collected: &Assets) -> Custom {
     let cache = Arc::clone(cache);
     let directory = directory.to_owned();
     let collected = collected.clone();
-    let sha256 = OwnedParameter {
-        name: "sha256".to_owned(),
-        description: "The SHA-256 of a file on a server.".to_owned(),
-        ty: Type::String,
-        accepts: Accepts::default(),
-    };
+    let sha256 = string_parameter("sha256", "The SHA-256 of a file on a server.");
     Custom {
         description: "Adds a file in the module, or one from a server, to the bundle.".to_owned(),
         parameters: vec![path_parameter()],

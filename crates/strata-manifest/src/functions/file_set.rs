@@ -8,14 +8,16 @@ use strata_files::path::file_name;
 use strata_value::{Type, Value};
 
 use super::cache::FileCache;
-use super::{directory_parameter, path_parameter, pattern_parameter};
+use super::{path_parameter, string_parameter};
 
 /// `fileset(path, pattern)`: the files of a directory that match a pattern.
 pub(super) fn set(cache: &Arc<FileCache>, directory: &str) -> Custom {
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
+    let path = "The directory's path, relative to the module directory. May be `.`.";
+    let pattern = "The pattern: `*` and `?` match characters of a name, `**` matches directories.";
     Custom {
         description: "Lists the files in a directory that match a pattern.".to_owned(),
-        parameters: vec![directory_parameter(), pattern_parameter()],
+        parameters: vec![string_parameter("path", path), string_parameter("pattern", pattern)],
         variadic: None,
         result: Box::new(|_| Ok(Type::Set(Arc::new(Type::String)))),
         body: Box::new(move |arguments| cache.set(&directory, arguments)),

@@ -52,24 +52,13 @@ pub(crate) fn per_host(
     functions
 }
 
+fn string_parameter(name: &str, description: &str) -> OwnedParameter {
+    let (name, description) = (name.to_owned(), description.to_owned());
+    OwnedParameter { name, description, ty: Type::String, accepts: Accepts::default() }
+}
+
 fn path_parameter() -> OwnedParameter {
-    let description = "The file's path, relative to the module directory.".to_owned();
-    let (ty, accepts) = (Type::String, Accepts::default());
-    OwnedParameter { name: "path".to_owned(), description, ty, accepts }
-}
-
-fn directory_parameter() -> OwnedParameter {
-    let description =
-        "The directory's path, relative to the module directory. May be `.`.".to_owned();
-    let (ty, accepts) = (Type::String, Accepts::default());
-    OwnedParameter { name: "path".to_owned(), description, ty, accepts }
-}
-
-fn pattern_parameter() -> OwnedParameter {
-    let description =
-        "The pattern: `*` and `?` match characters of a name, `**` matches directories.".to_owned();
-    let (ty, accepts) = (Type::String, Accepts::default());
-    OwnedParameter { name: "pattern".to_owned(), description, ty, accepts }
+    string_parameter("path", "The file's path, relative to the module directory.")
 }
 
 fn variables_parameter() -> OwnedParameter {

@@ -1,16 +1,13 @@
 //! `shellquote`, which makes any string one word of a command (POSIX, "Single-Quotes").
 
 use strata_diagnostics::shell::single_quoted;
-use strata_eval::{Accepts, Custom, FunctionError, OwnedParameter};
+use strata_eval::{Custom, FunctionError};
 use strata_value::{Type, Value};
 
+use super::string_parameter;
+
 pub(super) fn quote() -> Custom {
-    let word = OwnedParameter {
-        name: "word".to_owned(),
-        description: "The string, which may have any character but NUL.".to_owned(),
-        ty: Type::String,
-        accepts: Accepts::default(),
-    };
+    let word = string_parameter("word", "The string, which may have any character but NUL.");
     Custom {
         description: "Quotes a string as one word for a shell, or for the `command` of an `exec`."
             .to_owned(),

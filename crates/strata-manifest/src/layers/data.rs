@@ -67,7 +67,7 @@ pub(super) fn of(map: &Map) -> Result<Data, Diagnostics> {
     if value.depth() > MAX_DEPTH {
         return Err(too_deep(map));
     }
-    let mut measure = Measure::default();
+    let mut measure = Measure { usage: Usage::default(), is_ascii: true };
     measure.value(&value);
     let map = if measure.is_ascii { map.clone() } else { normal_map(map)? };
     Ok(Data { map, usage: measure.usage })
@@ -76,7 +76,7 @@ pub(super) fn of(map: &Map) -> Result<Data, Diagnostics> {
 #[cold]
 fn too_deep(map: &Map) -> Diagnostics {
     let deepest = map.iter().max_by_key(|entry| entry.value.depth());
-    let at = deepest.and_then(|entry| entry.key_origin.address()).map_or(Span::NONE, Span::at);
+    let at = deepest.map_or(Span::NONE, |entry| span(entry.key_origin));
     Diagnostic::error("limit-depth", format!("collections are nested more than {MAX_DEPTH} deep"))
         .at(at, "aliases count as their expanded values")
         .hint("flatten the data; this limit cannot be raised")
@@ -100,12 +100,6 @@ fn with_fixed_limit_hints(errors: Diagnostics) -> Diagnostics {
 struct Measure {
     usage: Usage,
     is_ascii: bool,
-}
-
-impl Default for Measure {
-    fn default() -> Self {
-        Self { usage: Usage::default(), is_ascii: true }
-    }
 }
 
 impl Measure {

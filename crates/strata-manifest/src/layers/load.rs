@@ -262,11 +262,7 @@ fn file_failure(
     error: FileError,
 ) -> Failure {
     let diagnostic = Diagnostic::error(code, message).at(span(layer.path.origin()), "the layer");
-    let diagnostic = match error.hint {
-        Some(hint) => diagnostic.hint(hint),
-        None => diagnostic,
-    };
-    let diagnostic = chosen_by(layer, name, diagnostic);
+    let diagnostic = chosen_by(layer, name, Diagnostic { hint: error.hint, ..diagnostic });
     match error.cause {
         Cause::Configuration => Failure::of_configuration(diagnostic),
         Cause::Operation => Failure::of_operation(diagnostic),
@@ -297,11 +293,7 @@ fn plaintext_errors(layer: &Layer, name: &str, errors: Diagnostics) -> Diagnosti
             .at(span(layer.path.origin()), "the layer")
             .hint("inspect it with `sops decrypt` and fix it with `sops edit`")
             .hide_source();
-        let shown = match error.path {
-            Some(path) => shown.path(path),
-            None => shown,
-        };
-        redacted.push(shown);
+        redacted.push(Diagnostic { path: error.path, ..shown });
     }
     redacted
 }

@@ -69,7 +69,7 @@ impl Template {
         if from < text.len() {
             parts.push(Part::Literal(text[from..].into()));
         }
-        check_components(text, |component| !component.contains("${"))?;
+        check_components(text)?;
         Ok(Self { text: text.into(), parts })
     }
 
@@ -120,14 +120,13 @@ impl Template {
             }
         }
         // Each part is valid on its own; check the assembled path too.
-        check_components(&path, |_| true)
-            .map_err(|error| PathError { at: 0..self.text.len(), ..error })?;
+        check_components(&path).map_err(|error| PathError { at: 0..self.text.len(), ..error })?;
         Ok(path)
     }
 }
 
 /// Rejects paths that are malformed or could leave the manifest's directory.
-fn check_components(path: &str, is_known: impl Fn(&str) -> bool) -> Result<(), PathError> {
+fn check_components(path: &str) -> Result<(), PathError> {
     let hint = "use a path inside the manifest's directory, for example `nodes/web01.yaml`";
     if path.starts_with('/') {
         return Err(PathError::new(0..1, "is absolute", hint));
@@ -141,7 +140,7 @@ fn check_components(path: &str, is_known: impl Fn(&str) -> bool) -> Result<(), P
         start = at.end + 1;
         match component {
             "" => return Err(PathError::new(at, "has an empty component", hint)),
-            "." | ".." if is_known(component) => {
+            "." | ".." => {
                 return Err(PathError::new(at, format!("has the component `{component}`"), hint));
             }
             _ => {}

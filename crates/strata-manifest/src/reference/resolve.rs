@@ -47,10 +47,7 @@ impl Resolver<'_> {
     fn dependency(&self, written: &RawReference) -> Result<Target, Box<Diagnostic>> {
         match written.root() {
             "resource" => self.resource(written),
-            "module" => {
-                let call = self.call(written)?;
-                Ok(Target::Everything(call))
-            }
+            "module" => self.call(written).map(Target::Everything),
             _ => Err(message::no_dependency(written.span).into()),
         }
     }

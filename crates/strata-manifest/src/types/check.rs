@@ -69,10 +69,7 @@ impl Check<'_> {
                 self.object(ty, members, (value, map), extent);
             }
             (TypeKind::Resource(name), _) => {
-                let Form::Hcl(handles) = self.form else {
-                    return self.report(ty, value.origin(), Problem::NoHandle(name.to_string()));
-                };
-                if !handles.is_handle(value, name) {
+                if !matches!(self.form, Form::Hcl(handles) if handles.is_handle(value, name)) {
                     self.report(ty, value.origin(), Problem::NoHandle(name.to_string()));
                 }
             }

@@ -62,10 +62,7 @@ impl Mismatch {
         } else {
             diagnostic.at(location, "").label(self.declared, "declared here")
         };
-        match self.problem.hint() {
-            Some(hint) => diagnostic.hint(hint),
-            None => diagnostic,
-        }
+        Diagnostic { hint: self.problem.hint(), ..diagnostic }
     }
 }
 

@@ -23,7 +23,8 @@ use crate::Failure;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Explanation {
     inputs: Vec<Input>,
-    skipped: Vec<Skipped>,
+    /// The optional layers whose file does not exist.
+    skipped: Vec<Arc<str>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,13 +36,6 @@ struct Input {
     /// The other sources that set this path, highest first.
     shadowed: Vec<Arc<str>>,
     removed_by: Option<Arc<str>>,
-}
-
-/// An optional layer without a file.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Skipped {
-    path: Arc<str>,
-    reason: &'static str,
 }
 
 /// The host must already have resolved successfully.
@@ -76,10 +70,7 @@ pub(super) fn explain(
         });
     }
     let skipped = if skipped { selection.skipped.as_slice() } else { &[] };
-    let skipped = skipped.iter().map(|at| Skipped {
-        path: sources.name(Source::Layer(*at)),
-        reason: "the file does not exist",
-    });
+    let skipped = skipped.iter().map(|at| sources.name(Source::Layer(*at)));
     Ok(Explanation { inputs: paths, skipped: skipped.collect() })
 }
 

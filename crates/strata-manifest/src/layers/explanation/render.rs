@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use strata_value::{Key, Map, Path, Step, Value};
 
-use super::{Explanation, Input, Skipped};
+use super::{Explanation, Input};
 use crate::types::json_path;
 
 /// Paths longer than this do not widen the first column.
 const WIDEST: usize = 60;
+const WHY_SKIPPED: &str = "the file does not exist";
 
 impl Explanation {
     /// Renders one line per path, sorted: the path as a JSON array, then the selected, removing and
@@ -25,7 +26,7 @@ impl Explanation {
             text.push('\n');
         }
         for layer in &self.skipped {
-            let _ = writeln!(text, "skipped {}: {}", layer.path, layer.reason);
+            let _ = writeln!(text, "skipped {layer}: {WHY_SKIPPED}");
         }
         text
     }
@@ -44,7 +45,7 @@ impl Explanation {
 
     /// Lists the optional layers that have no file, if they were asked for.
     pub fn skipped_layers(&self) -> impl Iterator<Item = &str> {
-        self.skipped.iter().map(|layer| &*layer.path)
+        self.skipped.iter().map(|layer| &**layer)
     }
 }
 
@@ -86,7 +87,7 @@ impl Explanation {
     pub fn to_json(&self) -> Value {
         object([
             ("inputs", list(self.inputs.iter().map(input))),
-            ("skipped_layers", list(self.skipped.iter().map(skipped))),
+            ("skipped_layers", list(self.skipped_layers().map(skipped))),
         ])
     }
 }
@@ -100,8 +101,8 @@ fn input(input: &Input) -> Value {
     ])
 }
 
-fn skipped(layer: &Skipped) -> Value {
-    object([("path", Value::string(&*layer.path)), ("reason", Value::string(layer.reason))])
+fn skipped(layer: &str) -> Value {
+    object([("path", Value::string(layer)), ("reason", Value::string(WHY_SKIPPED))])
 }
 
 fn name(source: Option<&Arc<str>>) -> Value {
