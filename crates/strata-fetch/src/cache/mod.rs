@@ -22,6 +22,7 @@ use crate::{Result, cannot_write};
 pub use hosts::{CachedHost, CachedHosts};
 pub(crate) use hosts::{Header, Row};
 pub use modules::CachedModule;
+pub(crate) use modules::Resolved;
 
 /// A directory that only its owner can read.
 #[derive(Clone, Debug)]

@@ -39,6 +39,13 @@ struct Record {
     directory: Option<String>,
 }
 
+/// A tree that is in the cache.
+pub(crate) struct Resolved {
+    pub tree: String,
+    pub version: String,
+    pub is_pinned: bool,
+}
+
 impl Cache {
     /// Whether any module was ever fetched.
     pub fn has_modules(&self) -> bool {
@@ -94,36 +101,36 @@ impl Cache {
     /// Notes that a source gives a tree which the cache has.
     pub(crate) fn add_source(
         &self,
-        (source, home): (&Source, &Path),
-        tree: &str,
-        version: &str,
-        is_pinned: bool,
+        source: &Source,
+        home: &Path,
+        resolved: Resolved,
     ) -> Result<CachedModule> {
-        let (tree, version) = (tree.to_owned(), version.to_owned());
-        let record = Record { tree, version, pinned: is_pinned, directory: None };
-        self.write_record(self.record_path(source, home), record)
+        self.write_record(self.record_path(source, home), resolved, None)
     }
 
     /// Likewise for a package, which is a directory in its tree.
     pub(crate) fn add_package(
         &self,
         package: &Package,
-        (tree, directory): (&str, &str),
-        version: &str,
-        is_pinned: bool,
+        resolved: Resolved,
+        directory: String,
     ) -> Result<CachedModule> {
-        let (tree, version) = (tree.to_owned(), version.to_owned());
-        let record =
-            Record { tree, version, pinned: is_pinned, directory: Some(directory.to_owned()) };
-        self.write_record(Some(self.package_path(package)), record)
+        self.write_record(Some(self.package_path(package)), resolved, Some(directory))
     }
 
-    fn write_record(&self, path: Option<PathBuf>, record: Record) -> Result<CachedModule> {
+    fn write_record(
+        &self,
+        path: Option<PathBuf>,
+        resolved: Resolved,
+        directory: Option<String>,
+    ) -> Result<CachedModule> {
+        let Resolved { tree, version, is_pinned } = resolved;
+        let record = Record { tree, version, pinned: is_pinned, directory };
         if let Some(path) = path {
             replace(&path, &serde_json::to_vec(&record).expect("it has only strings"))?;
         }
-        let Record { tree, version, pinned, .. } = record;
-        Ok(CachedModule { directory: self.trees().join(tree), version, is_pinned: pinned })
+        let directory = self.trees().join(record.tree);
+        Ok(CachedModule { directory, version: record.version, is_pinned })
     }
 
     fn package_path(&self, package: &Package) -> PathBuf {

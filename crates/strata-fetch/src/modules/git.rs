@@ -11,17 +11,15 @@ use strata_diagnostics::one_line;
 use strata_puppet::dependencies::{Dependencies, Reference};
 use strata_sources::git;
 
-use super::{Job, Resolved, Servers};
-use crate::{Cache, Result, cannot_write, failure};
+use super::{Job, Resolved};
+use crate::{Result, cannot_write, failure};
 
 /// Other protocols, such as `ext`, run a command that the address names.
 const PROTOCOLS: &str = "file:git:http:https:ssh";
 
 /// A repository to fetch from.
 pub(super) struct Remote<'r> {
-    home: &'r Path,
-    cache: &'r Cache,
-    servers: &'r Servers,
+    job: Job<'r>,
     /// Without the user and the password of a web address.
     url: String,
     /// The header that has them instead. It reaches git through its environment.
@@ -55,7 +53,7 @@ pub(super) fn fetch(
         // r10k 3 stops without `master`, while g10k takes the default branch.
         names.push("HEAD".to_owned());
     }
-    let remote = Remote::new(url, job.home, job.cache, job.servers);
+    let remote = Remote::new(url, job);
     let references = remote.references()?;
     for (at, name) in names.iter().enumerate() {
         let Some(target) = Target::of(name, &references) else { continue };
@@ -93,7 +91,7 @@ impl Target {
 }
 
 impl<'r> Remote<'r> {
-    pub(super) fn new(url: &str, home: &'r Path, cache: &'r Cache, servers: &'r Servers) -> Self {
+    pub(super) fn new(url: &str, job: Job<'r>) -> Self {
         if let Some((scheme @ ("http" | "https"), rest)) = url.split_once("://")
             && let Some((user_info, _)) = rest.split('/').next().and_then(|it| it.rsplit_once('@'))
         {
@@ -103,9 +101,9 @@ impl<'r> Remote<'r> {
             }
             let header = format!("Authorization: Basic {}", Base64::encode_string(&credentials));
             let url = format!("{scheme}://{}", &rest[user_info.len() + 1..]);
-            return Self { home, cache, servers, url, authorization: Some(header) };
+            return Self { job, url, authorization: Some(header) };
         }
-        Self { home, cache, servers, url: url.to_owned(), authorization: None }
+        Self { job, url: url.to_owned(), authorization: None }
     }
 
     pub(super) fn references(&self) -> Result<HashMap<String, String>> {
@@ -116,7 +114,7 @@ impl<'r> Remote<'r> {
 
     /// Returns the commit, or `None` if the remote lacks it.
     pub(super) fn install(&self, target: &Target) -> Result<Option<String>> {
-        let cache = self.cache;
+        let cache = self.job.cache;
         if let Some(commit) = target.commit.as_ref().filter(|id| cache.tree(id).is_some()) {
             return Ok(Some(commit.clone()));
         }
@@ -147,10 +145,10 @@ impl<'r> Remote<'r> {
     }
 
     fn run(&self, repository: Option<&Path>, arguments: &[&str]) -> Result<String> {
-        let mut git = git::command(self.home, arguments);
+        let mut git = git::command(self.job.home, arguments);
         git.env("GIT_ALLOW_PROTOCOL", PROTOCOLS).env("GIT_TERMINAL_PROMPT", "0");
         git.envs(repository.map(|path| ("GIT_DIR", path)));
-        let seconds = self.servers.http.whole_limit.as_secs().to_string();
+        let seconds = self.job.servers.http.whole_limit.as_secs().to_string();
         let mut settings = vec![
             ("http.lowSpeedLimit".to_owned(), "1"),
             ("http.lowSpeedTime".to_owned(), &seconds),

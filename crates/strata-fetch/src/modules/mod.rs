@@ -19,6 +19,7 @@ use strata_puppet::dependencies::{Module, Source};
 use strata_sources::Options;
 pub use terraform::fetch_packages;
 
+use crate::cache::Resolved;
 use crate::{Cache, CachedModule, Result, failure, plain, workers};
 
 /// What the user, and not the checkout, says about servers.
@@ -59,7 +60,7 @@ pub fn fetch(
 ) -> Vec<Result<Fetched>> {
     cache.remove_abandoned();
     workers::map(modules, |module| {
-        let result = Job { source: &module.source, home, cache, servers }.run();
+        let result = Job { home, cache, servers }.fetch_source(&module.source);
         finished();
         result.map_err(|mut error| {
             error.message = format!("cannot fetch `{}`: {}", module.name, error.message);
@@ -75,26 +76,18 @@ pub fn copy_to(module: &CachedModule, directory: &Path) -> Result<()> {
 
 #[derive(Clone, Copy)]
 struct Job<'j> {
-    source: &'j Source,
     home: &'j Path,
     cache: &'j Cache,
     servers: &'j Servers,
 }
 
-/// A tree that is in the cache.
-struct Resolved {
-    tree: String,
-    version: String,
-    is_pinned: bool,
-}
-
 impl Job<'_> {
-    fn run(self) -> Result<Fetched> {
-        let old = match self.cache.module(self.source, self.home) {
+    fn fetch_source(self, source: &Source) -> Result<Fetched> {
+        let old = match self.cache.module(source, self.home) {
             Some(module) if module.is_pinned => return Ok(Fetched { module, is_new: false }),
             old => old,
         };
-        let Resolved { tree, version, is_pinned } = match self.source {
+        let resolved = match source {
             Source::Forge { forge, slug, release } => {
                 forge::fetch(self, forge.as_deref(), slug, release)?
             }
@@ -105,7 +98,7 @@ impl Job<'_> {
                 return Err(failure("it has no source", "commit it to the repository"));
             }
         };
-        let module = self.cache.add_source((self.source, self.home), &tree, &version, is_pinned)?;
+        let module = self.cache.add_source(source, self.home, resolved)?;
         Ok(Fetched { is_new: old.is_none_or(|it| it.directory != module.directory), module })
     }
 }

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Severity, one_line};
 
-use super::Servers;
 use super::git::{Remote, Target};
+use super::{Job, Servers};
 use crate::{Cache, FETCH, Result, failure};
 
 /// A repository whose commits go to the cache.
@@ -19,7 +19,7 @@ impl<'r> GitRepository<'r> {
     /// Git runs in the directory `home`, whose settings may rewrite the address.
     pub fn new(url: &'r str, home: &'r Path, cache: &'r Cache, servers: &'r Servers) -> Self {
         cache.remove_abandoned();
-        Self { remote: Remote::new(url, home, cache, servers), url, cache }
+        Self { remote: Remote::new(url, Job { home, cache, servers }), url, cache }
     }
 
     /// Fetches what a tag, a branch or an id stands for now, and returns the id of that commit.

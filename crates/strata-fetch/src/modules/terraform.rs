@@ -10,7 +10,7 @@ use strata_terraform::{Package, RemoteSource};
 use super::git::{Remote, Target};
 use super::registry::{self, Location};
 use super::web::{self, Credentials};
-use super::{Fetched, Resolved, Servers, archive, checksum, page};
+use super::{Fetched, Job, Resolved, Servers, archive, checksum, page};
 use crate::{Cache, Result, failure, workers};
 
 /// Fetches packages side by side. Git runs in `home`. The results have the order of the packages.
@@ -22,7 +22,7 @@ pub fn fetch_packages(
 ) -> Vec<Result<Fetched>> {
     cache.remove_abandoned();
     workers::map(packages, |package| {
-        Job { home, cache, servers }.run(package).map_err(|mut error| {
+        Job { home, cache, servers }.fetch_package(package).map_err(|mut error| {
             error.message =
                 format!("cannot fetch `{}`: {}", one_line(&package.to_string()), error.message);
             error
@@ -30,15 +30,8 @@ pub fn fetch_packages(
     })
 }
 
-#[derive(Clone, Copy)]
-struct Job<'j> {
-    home: &'j Path,
-    cache: &'j Cache,
-    servers: &'j Servers,
-}
-
 impl Job<'_> {
-    fn run(self, package: &Package) -> Result<Fetched> {
+    fn fetch_package(self, package: &Package) -> Result<Fetched> {
         let old = match self.cache.package(package) {
             Some((module, _)) if module.is_pinned => return Ok(Fetched { module, is_new: false }),
             old => old.map(|(module, _)| module.directory),
@@ -65,8 +58,7 @@ impl Job<'_> {
             }
             _ => (self.files(package)?, ".".to_owned()),
         };
-        let Resolved { tree, version, is_pinned } = resolved;
-        let module = self.cache.add_package(package, (&tree, &directory), &version, is_pinned)?;
+        let module = self.cache.add_package(package, resolved, directory)?;
         Ok(Fetched { is_new: old.as_ref() != Some(&module.directory), module })
     }
 
@@ -109,7 +101,7 @@ impl Job<'_> {
     }
 
     fn commit(self, url: &str, name: &str) -> Result<Resolved> {
-        let remote = Remote::new(url, self.home, self.cache, self.servers);
+        let remote = Remote::new(url, self);
         if let Some(target) = Target::of(name, &remote.references()?)
             && let Some(commit) = remote.install(&target)?
         {
