@@ -113,7 +113,7 @@ impl Document {
     pub(crate) fn sections(&self) -> Vec<Value> {
         let overrides = self.root.get(Key::new("overrides")).and_then(Value::as_map);
         let overrides = overrides.into_iter().flatten().map(|entry| &entry.value);
-        self.data.iter().map(Section::written).chain(overrides).cloned().collect()
+        self.data.iter().map(|section| &section.value).chain(overrides).cloned().collect()
     }
 
     /// Returns the merged data for a host, as a map. Does not check the [`Rules`].
@@ -128,7 +128,7 @@ impl Document {
         let mut decisions = DecisionLog::new();
         let mut trace = Trace::default();
         if let Some(section) = &self.data {
-            trace.add_layer(self.data_key.to_string(), section.written());
+            trace.add_layer(self.data_key.to_string(), &section.value);
         }
         let result = self.resolution(environment, &mut decisions, Some(&mut trace));
         trace.decisions = decisions;
@@ -176,9 +176,9 @@ impl Document {
             if let Merge::Unknown(mode) = &self.hierarchy.merge {
                 return Err(self.unknown_mode(mode).into());
             }
-            record(Some(&name), Outcome::Applied(section.written().origin()));
+            record(Some(&name), Outcome::Applied(section.value.origin()));
             if let Some(trace) = &mut trace {
-                trace.add_layer(name.as_str().unwrap_or(&level.text).to_owned(), section.written());
+                trace.add_layer(name.as_str().unwrap_or(&level.text).to_owned(), &section.value);
             }
         }
         match (&self.hierarchy.merge, &layers[..]) {
@@ -196,7 +196,7 @@ impl Document {
     }
 
     fn value_error(&self, section: &Section, error: &ExpansionError) -> Diagnostics {
-        let text = error.path.get(section.written()).and_then(Value::as_str);
+        let text = error.path.get(&section.value).and_then(Value::as_str);
         let range = &error.error.range;
 
         error.diagnostic(self.locator.within(error.origin, text.unwrap_or_default(), range)).into()
@@ -275,10 +275,6 @@ struct Section {
 impl Section {
     fn new(value: Value) -> Self {
         Self { value, expansion: OnceLock::new() }
-    }
-
-    fn written(&self) -> &Value {
-        &self.value
     }
 
     fn expand(&self, environment: &Environment<'_>) -> Result<Value, ExpansionError> {

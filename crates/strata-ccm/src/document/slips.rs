@@ -26,14 +26,9 @@ pub(crate) fn refuse(
     findings: &Diagnostics,
     warnings: &mut Diagnostics,
 ) -> Result<(), Diagnostics> {
-    let mut slips = Diagnostics::new();
-    for finding in findings.iter().cloned() {
-        if finding.severity == Severity::Error {
-            slips.push(finding);
-        } else {
-            warnings.push(finding);
-        }
-    }
+    let (slips, others): (Diagnostics, Diagnostics) =
+        findings.iter().cloned().partition(|finding| finding.severity == Severity::Error);
+    warnings.extend(others);
     if slips.is_empty() { Ok(()) } else { Err(slips) }
 }
 

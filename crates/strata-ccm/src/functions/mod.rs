@@ -68,7 +68,7 @@ pub(crate) fn call(
     function: Function,
     arguments: &[Value],
 ) -> Result<Value, String> {
-    let arguments = Arguments::new(function, arguments);
+    let arguments = Arguments { function, list: arguments };
     match function {
         Function::Lookup => lookup::lookup(environment, &arguments),
         Function::ReadFile | Function::File => files::read_file(environment, &arguments),
@@ -85,10 +85,6 @@ struct Arguments<'a> {
 }
 
 impl<'a> Arguments<'a> {
-    const fn new(function: Function, list: &'a [Value]) -> Self {
-        Self { function, list }
-    }
-
     const fn len(&self) -> usize {
         self.list.len()
     }

@@ -2,7 +2,7 @@
 
 use std::net::Ipv6Addr;
 
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Marks, Value};
 
 use super::Arguments;
 use crate::environment::Environment;
@@ -20,13 +20,8 @@ pub(super) fn kv_get(
         }
     }
     let marks = bucket.marks | key.marks;
-    match environment.world.kv_get(bucket.as_str(), key.as_str()) {
-        Ok(value) => Ok(value.marked(marks)),
-        Err(reason) if marks.is_empty() => Err(reason),
-        Err(_) => {
-            Err("`kvGet` failed; details are hidden because an argument is secret".to_owned())
-        }
-    }
+    let found = environment.world.kv_get(bucket.as_str(), key.as_str());
+    with_marks(found, marks, "kvGet")
 }
 
 pub(super) fn registrations(
@@ -45,12 +40,16 @@ pub(super) fn registrations(
         service.as_str(),
         ip.as_str(),
     );
+    with_marks(found, marks, "registrations")
+}
+
+/// Passes the marks of the arguments on to a result, or hides the reason of a failure.
+fn with_marks(found: Result<Value, String>, marks: Marks, function: &str) -> Result<Value, String> {
     match found {
         Ok(value) => Ok(value.marked(marks)),
         Err(reason) if marks.is_empty() => Err(reason),
         Err(_) => {
-            Err("`registrations` failed; details are hidden because an argument is secret"
-                .to_owned())
+            Err(format!("`{function}` failed; details are hidden because an argument is secret"))
         }
     }
 }

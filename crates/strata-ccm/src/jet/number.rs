@@ -40,13 +40,6 @@ impl Number {
             Self::Float(n) => n,
         }
     }
-
-    fn is_zero(self) -> bool {
-        match self {
-            Self::Int(n) => n == 0,
-            Self::Float(n) => n == 0.0,
-        }
-    }
 }
 
 impl From<Number> for Value {
@@ -142,6 +135,6 @@ fn is_zero(value: &Value) -> bool {
     match value.kind() {
         Kind::Bool(b) => !b,
         Kind::String(text) => text.is_empty(),
-        _ => Number::of(value).is_some_and(Number::is_zero),
+        _ => Number::of(value).is_some_and(|number| number.to_float() == 0.0),
     }
 }

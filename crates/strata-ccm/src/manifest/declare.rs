@@ -106,7 +106,7 @@ fn of_kind(
     let fields: Vec<_> =
         ResourceKind::of_name(&kind).into_iter().flat_map(ResourceKind::fields).collect();
     let read = |entry, defaults: &Map, path: &str| {
-        let map = list::fields_of(entry, &kind, path).map_err(|error| *error)?;
+        let map = list::fields_of(entry, &kind, path)?;
         merge(&fields, &map, defaults, path)
     };
     let declare = |properties: Map, origin, path| {

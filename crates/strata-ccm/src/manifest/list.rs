@@ -70,14 +70,9 @@ fn of_kind(entry: &Entry, path: &str) -> Result<Vec<Written>, Diagnostics> {
     match entry.value.as_seq() {
         Some(list) if !list.is_empty() => named(kind, list, &path),
         _ => {
-            let empty = Map::default();
-            let map = match entry.value.as_map() {
-                Some(map) => map,
-                None if entry.value.is_null() => &empty,
-                None => return Err(not_a_map(entry, kind.name()).path(path).into()),
-            };
+            let map = fields_of(entry, kind.name(), &path)?;
             let origin = entry.value.origin().or(entry.key_origin);
-            Ok(vec![Written::new(kind, map, None, None, origin, path)?])
+            Ok(vec![Written::new(kind, &map, None, None, origin, path)?])
         }
     }
 }
@@ -85,13 +80,10 @@ fn of_kind(entry: &Entry, path: &str) -> Result<Vec<Written>, Diagnostics> {
 /// Reads `KIND: [NAME: {…}, …]`.
 fn named(kind: ResourceKind, list: &Seq, path: &str) -> Result<Vec<Written>, Diagnostics> {
     let (defaults, entries, mut errors) = split_defaults(list, path);
-    let below = match defaults {
-        None => None,
-        Some(entry) => match fields_of(entry, kind.name(), path) {
-            Ok(map) => Some(decode::record(kind.fields(), &map, None, &format!("{path}.defaults"))),
-            Err(error) => Some(Err((*error).into())),
-        },
-    };
+    let below = defaults.map(|entry| {
+        let map = fields_of(entry, kind.name(), path)?;
+        decode::record(kind.fields(), &map, None, &format!("{path}.defaults"))
+    });
     let below = match below.transpose() {
         Ok(below) => below,
         Err(failures) => {
@@ -102,11 +94,9 @@ fn named(kind: ResourceKind, list: &Seq, path: &str) -> Result<Vec<Written>, Dia
     let mut written = Vec::new();
     for entry in entries {
         let path = format!("{path}.{}", key_text(entry.key));
-        let resource = fields_of(entry, kind.name(), &path)
-            .map_err(|error| Diagnostics::from(*error))
-            .and_then(|map| {
-                Written::new(kind, &map, below.as_ref(), Some(entry), entry.key_origin, path)
-            });
+        let resource = fields_of(entry, kind.name(), &path).and_then(|map| {
+            Written::new(kind, &map, below.as_ref(), Some(entry), entry.key_origin, path)
+        });
         match resource {
             Ok(resource) => written.push(resource),
             Err(failures) => errors.extend(failures),
@@ -161,11 +151,11 @@ fn sole_entry(element: &Value) -> Result<&Entry, Box<Diagnostic>> {
 }
 
 /// Treats null as an empty map.
-pub(super) fn fields_of(entry: &Entry, kind: &str, path: &str) -> Result<Map, Box<Diagnostic>> {
+pub(super) fn fields_of(entry: &Entry, kind: &str, path: &str) -> Result<Map, Diagnostics> {
     match entry.value.as_map() {
         Some(map) => Ok(map.clone()),
         None if entry.value.is_null() => Ok(Map::default()),
-        None => Err(Box::new(not_a_map(entry, kind).path(path))),
+        None => Err(not_a_map(entry, kind).path(path).into()),
     }
 }
 

@@ -81,8 +81,7 @@ impl Manifest {
         let locator = file.as_deref().map_or_else(|| self.locator.clone(), Locator::of);
         let mut errors = Diagnostics::new();
         if file.is_some() {
-            let mut findings = Diagnostics::new();
-            findings.extend(lint::of_resources(&list, &locator));
+            let findings = Diagnostics::from_iter(lint::of_resources(&list, &locator));
             inputs.report(&findings, warnings)?;
         }
         let messages = Renderer { environment: &environment, locator: &self.locator };
@@ -150,10 +149,9 @@ impl Manifest {
     /// Resolves, merges and checks the data.
     pub(super) fn data(&self, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
         let mut data = resolve(&self.document, inputs)?;
-        let mut violations = Diagnostics::new();
         if let Some(overriding) = inputs.overriding {
             let over = resolve(overriding, inputs)?;
-            violations.extend(overriding.rules().check(&over));
+            let violations = overriding.rules().check(&over);
             if !violations.is_empty() {
                 return Err(violations);
             }
@@ -162,7 +160,7 @@ impl Manifest {
         if let Some(over) = inputs.handed_in {
             data = put_over(&data, over, &mut NoLog)?;
         }
-        violations.extend(self.document.rules().check(&data));
+        let mut violations = self.document.rules().check(&data);
         if let Some(overriding) = inputs.overriding {
             violations.extend(overriding.rules().check(&data));
         }

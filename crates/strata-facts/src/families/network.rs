@@ -14,7 +14,7 @@ pub(super) fn empty() -> Value {
 
 pub(super) fn gather(files: &HostFiles) -> Result<Value, String> {
     let interfaces = interfaces::of_this_host(files)?;
-    Ok(facts(&interfaces, local_ipv4(), local_ipv6()))
+    Ok(facts(&interfaces, local("0.0.0.0:0", PROBE_IPV4), local("[::]:0", PROBE_IPV6)))
 }
 
 /// `ipv4` and `ipv6` are the source addresses of the default routes.
@@ -88,14 +88,6 @@ const PROBE_IPV4: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::new(192, 0, 
 /// The same for IPv6 (RFC 3849).
 const PROBE_IPV6: SocketAddr =
     SocketAddr::new(IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)), 53);
-
-fn local_ipv4() -> Option<IpAddr> {
-    local("0.0.0.0:0", PROBE_IPV4)
-}
-
-fn local_ipv6() -> Option<IpAddr> {
-    local("[::]:0", PROBE_IPV6)
-}
 
 /// Returns the source address for reaching `far`, if there is a route. Connecting a UDP socket
 /// selects the route without sending anything.

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use strata_codec::Document;
+use strata_codec::{Document, span};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_value::{Entry, Key, Map, Seq, Value};
 
@@ -60,11 +60,7 @@ fn invalid(message: String, at: Span) -> Diagnostics {
 
 #[cold]
 fn invalid_element(message: &str, element: &Value) -> Diagnostics {
-    invalid(message.to_owned(), span_of(element))
-}
-
-fn span_of(element: &Value) -> Span {
-    strata_codec::span(element.origin())
+    invalid(message.to_owned(), span(element.origin()))
 }
 
 /// Reads a list with one element per host.
@@ -76,7 +72,7 @@ fn of_hosts(list: &Seq) -> Result<Vec<Host>, Diagnostics> {
             return Ok(host);
         }
         let error = Diagnostic::error(code::HOST, "duplicate host");
-        Err(error.at(span_of(element), "").hint("keep only its newest entry").into())
+        Err(error.at(span(element.origin()), "").hint("keep only its newest entry").into())
     };
     list.iter().map(one).collect()
 }
@@ -86,7 +82,7 @@ fn without_facts(element: &Value) -> Diagnostics {
         return invalid_element("expected a host with facts", element);
     }
     Diagnostic::error(code::HOST, "Bolt got no facts from this target")
-        .at(span_of(element), "")
+        .at(span(element.origin()), "")
         .hint("run the task again, or leave that target out")
         .into()
 }

@@ -141,11 +141,9 @@ fn with_export_hint(errors: Diagnostics, file: &SourceFile) -> Diagnostics {
         }
         _ => return errors,
     };
-    let mut explained = Diagnostics::new();
-    for error in errors {
-        explained.push(if error.code == "json-syntax" { error.hint(hint) } else { error });
-    }
-    explained
+    let explained =
+        |error: Diagnostic| if error.code == "json-syntax" { error.hint(hint) } else { error };
+    errors.into_iter().map(explained).collect()
 }
 
 /// Detects a header such as `--- !ruby/object:Puppet::Node::Facts`.

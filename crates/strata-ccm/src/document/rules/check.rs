@@ -78,11 +78,7 @@ impl Rule {
     }
 
     fn value<'v>(&self, data: &'v Value) -> Option<&'v Value> {
-        let mut value = data;
-        for key in &self.path {
-            value = value.as_map()?.get(*key)?;
-        }
-        Some(value)
+        self.path.iter().try_fold(data, |value, key| value.as_map()?.get(*key))
     }
 
     fn validate(&self, value: &Value, validation: &Validation) -> Option<Violation<'_>> {

@@ -1,6 +1,6 @@
 //! The functions available in `@validate` expressions.
 
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::sync::OnceLock;
 
 use strata_expr::{Environment, Names, Signature, Type};
@@ -105,32 +105,24 @@ fn is_regex(value: &str, pattern: &str) -> Result<bool, String> {
 }
 
 fn is_ip(text: &str) -> Result<bool, String> {
-    parsed(text).map(|_| true).ok_or_else(|| "not an IP address".to_owned())
+    text.parse::<IpAddr>().map(|_| true).map_err(|_| "not an IP address".to_owned())
 }
 
 /// Also accepts IPv4-mapped IPv6 addresses.
 fn is_ipv4(text: &str) -> Result<bool, String> {
-    match parsed(text) {
-        Some(IpAddr::V4(_)) => Ok(true),
-        Some(IpAddr::V6(address)) if is_mapped(address) => Ok(true),
+    match text.parse() {
+        Ok(IpAddr::V4(_)) => Ok(true),
+        Ok(IpAddr::V6(address)) if address.to_ipv4_mapped().is_some() => Ok(true),
         _ => Err("not an IPv4 address".to_owned()),
     }
 }
 
 /// Rejects IPv4-mapped addresses.
 fn is_ipv6(text: &str) -> Result<bool, String> {
-    match parsed(text) {
-        Some(IpAddr::V6(address)) if !is_mapped(address) => Ok(true),
+    match text.parse() {
+        Ok(IpAddr::V6(address)) if address.to_ipv4_mapped().is_none() => Ok(true),
         _ => Err("not an IPv6 address".to_owned()),
     }
-}
-
-fn parsed(text: &str) -> Option<IpAddr> {
-    text.parse().ok()
-}
-
-fn is_mapped(address: Ipv6Addr) -> bool {
-    address.to_ipv4_mapped().is_some()
 }
 
 const MAX_NAME: usize = 253;

@@ -14,7 +14,7 @@ impl Renderer<'_> {
     /// Variables shadow functions.
     pub(super) fn resolve(&self, name: Key, location: Location) -> Result<Term> {
         match self.scopes.get(name) {
-            Some(Term::Root(root)) => Ok(self.root(*root)),
+            Some(Term::Root(root)) => Ok(Term::Value(self.root_value(*root))),
             Some(term) => Ok(term.clone()),
             None => match name.as_str().and_then(builtins::named) {
                 Some(function) => Ok(Term::Function(function)),
@@ -31,10 +31,6 @@ impl Renderer<'_> {
             Some(close) => error.hint(format!("did you mean `{close}`?")),
             None => error.hint(format!("declare it with `{text} := …`, or use a field of `Data`")),
         }
-    }
-
-    fn root(&self, root: Root) -> Term {
-        Term::Value(self.root_value(root))
     }
 
     /// Asks the environment only on use, so that it can tell whether a template reads `Environ`.
@@ -70,7 +66,7 @@ impl Renderer<'_> {
                 }
             }
             Term::Environment => match Root::named(name) {
-                Some(root) => Ok(self.root(root)),
+                Some(root) => Ok(Term::Value(self.root_value(root))),
                 None => refuse("the environment").map_err(|error: Error| {
                     error.hint("its fields are `Data`, `Facts` and `Environ`")
                 }),

@@ -53,7 +53,7 @@ fn integer(negative: bool, digits: &str, base: u32) -> Result<f64, &'static str>
     use std::num::IntErrorKind::PosOverflow;
     const TOO_LARGE: &str = "it does not fit in 64 bits";
     match u64::from_str_radix(digits, base) {
-        Ok(n) if !negative => i64::try_from(n).map_or(Ok(n as f64), |n| Ok(n as f64)),
+        Ok(n) if !negative => Ok(n as f64),
         Ok(n) if n <= 1 << 63 => Ok(n.cast_signed().wrapping_neg() as f64),
         Ok(_) => Err(TOO_LARGE),
         Err(error) if *error.kind() == PosOverflow => Err(TOO_LARGE),

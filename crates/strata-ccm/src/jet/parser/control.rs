@@ -48,18 +48,15 @@ impl Parser<'_> {
                 .hint("define the blocks in this template"));
         }
         let mut list = List::new();
-        loop {
-            match self.peek().kind {
-                TokenKind::End => return Ok(list),
-                _ => match self.statement()? {
-                    Ok(statement) => list.push(statement),
-                    Err((closing, location)) => {
-                        let message = format!("unmatched `{}`", closing.name());
-                        return Err(syntax(location, message));
-                    }
-                },
+        while self.peek().kind != TokenKind::End {
+            match self.statement()? {
+                Ok(statement) => list.push(statement),
+                Err((closing, location)) => {
+                    return Err(syntax(location, format!("unmatched `{}`", closing.name())));
+                }
             }
         }
+        Ok(list)
     }
 
     /// Parses statements up to one of `until`. `open` is the location of the opening keyword.
