@@ -12,7 +12,7 @@ use strata_files::path::{self, PathExt as _, below};
 use strata_lookup::Facts;
 use strata_repository::{Editor, HclModules, OpenSite};
 use strata_site::layers::LayeredFleet;
-use strata_site::parallel;
+use strata_site::{AnyFleet, parallel};
 use strata_terraform::stacks::Listing;
 
 use crate::stack_of_host;
@@ -95,6 +95,19 @@ impl HclModules for StackSite {
         let mut reading = site.reading();
         reading.wants_settings_in_code = false;
         Ok(Some(Arc::new(self.fleet_of(site, &reading, &hosts.into()))))
+    }
+
+    fn fleet_of_shared_file(&self, site: &OpenSite, file: &str) -> Option<Arc<dyn AnyFleet>> {
+        let roots = self.root_modules_of(site, file.as_ref());
+        if roots.len() < 2 {
+            return None;
+        }
+        let mut hosts = site.hosts().ok()?.all.to_vec();
+        hosts.retain(|host| {
+            let stack = stack_of_host(host, &self.repository);
+            roots.contains(&self.repository.locate(&stack.directory))
+        });
+        Some(Arc::new(self.fleet_of(site, &site.reading(), &hosts.into())))
     }
 }
 

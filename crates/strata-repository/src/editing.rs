@@ -1,6 +1,5 @@
 //! The questions of an editor, which asks about one file after each [change](OpenSite::follow).
 
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -68,6 +67,11 @@ pub trait HclModules {
         site: &OpenSite,
         directory: &str,
     ) -> Result<Option<Arc<LayeredFleet>>, Diagnostics>;
+
+    /// Returns the hosts of all root modules that read a variable file, if there are several such modules.
+    fn fleet_of_shared_file(&self, _site: &OpenSite, _file: &str) -> Option<Arc<dyn AnyFleet>> {
+        None
+    }
 }
 
 impl OpenSite {
@@ -96,22 +100,6 @@ impl OpenSite {
         let roots = self.root_modules_of(directory.as_ref());
         roots.iter().find(|root| real(root).slashed() == directory)?;
         self.fleet_around(directory.as_ref()).ok()
-    }
-
-    /// Returns the hosts of all root modules that read a variable file, if there are several such modules.
-    pub fn fleet_of_shared_file(&self, file: &str) -> Option<Arc<dyn AnyFleet>> {
-        let roots = self.root_modules_of(file.as_ref());
-        if roots.len() < 2 {
-            return None;
-        }
-        let mut names = BTreeSet::new();
-        for root in roots {
-            let hosts = self.kind.hosts_around(self, root.as_ref()).ok()??;
-            names.extend(hosts.into_iter().map(|host| host.name));
-        }
-        let mut hosts = self.hosts().ok()?.all.to_vec();
-        hosts.retain(|host| names.contains(&host.name));
-        Some(Arc::new(self.kind.layers(self, &self.reading(), &hosts.into()).ok()?))
     }
 
     /// Lists the paths of the files of the HCL module in a directory.

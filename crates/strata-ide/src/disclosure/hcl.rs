@@ -43,7 +43,8 @@ impl Disclosure<'_> {
     ) -> ShownVariable {
         let HclVariable { directory, file, name, ty, default, description } = variable;
         let fleet = self.workspace.and_then(|site| {
-            site.fleet_of_shared_file(&self.open_file).or_else(|| site.fleet_of_root(directory))
+            let shared = site.kind().modules()?.fleet_of_shared_file(site, &self.open_file);
+            shared.or_else(|| site.fleet_of_root(directory))
         });
         let values = match fleet {
             Some(fleet) => self.look_up(fleet, name, members),
