@@ -236,6 +236,19 @@ fn one_module_shows_the_versions_of_its_providers() {
 }
 
 #[test]
+fn a_variable_may_have_the_name_of_a_kind_of_address() {
+    let Some(site) = stacks(
+        r#"rm -rf ./*; put main.tf 'variable "module" {}' 'terraform {' 'backend "s3" {}' '}'
+        put live.tfvars 'module = { name = "shop" }'; put test.tfvars 'module = { name = "trial" }'"#,
+    ) else {
+        return;
+    };
+    let text = site.expect(0, "strata lookup var.module.name --hosts");
+    has(&text, "shop");
+    has(&text, "trial");
+}
+
+#[test]
 fn a_nested_block_shows_what_changes_inside_it() {
     let Some(site) = stacks(
         r#"put one/main.tf 'resource "k8s_pod" "a" {' 'spec {' 'limits { memory = "2Gi" }' '}' \

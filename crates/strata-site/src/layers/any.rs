@@ -17,12 +17,13 @@ use crate::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 
 struct Question<'f> {
     fleet: &'f LayeredFleet,
+    /// As the user has written it. Translating it twice would turn `var.module.name` into a module's argument.
     key: LookupKey,
 }
 
 impl Asked for Question<'_> {
     fn groups(&self) -> Vec<Vec<HostId>> {
-        self.fleet.groups_by_answer(&self.key)
+        self.fleet.groups_by_answer(&self.fleet.own_key(&self.key))
     }
 
     fn state(&self, host: HostId) -> State {
@@ -213,7 +214,7 @@ impl AnyFleet for LayeredFleet {
                 .hint("change `merge` in the manifest or the document instead")
                 .into());
         }
-        Ok(Box::new(Question { fleet: self, key: self.own_key(key).into_owned() }))
+        Ok(Box::new(Question { fleet: self, key: key.clone() }))
     }
 
     fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
