@@ -45,7 +45,7 @@ fn without_label(path: &Path) -> PathBuf {
     }
 }
 
-/// Finds a password file that `ansible.cfg` names. Most clones lack it, so a missing file or a script is no error.
+/// Finds a password file that `ansible.cfg` names. Most clones lack it, so a missing file or a script is not an error.
 fn configured_file(written: &str, layout: &Layout) -> Option<PathBuf> {
     let written = without_label(Path::new(written));
     let path = match written.strip_prefix("~").or(written.strip_prefix("$HOME")) {

@@ -1,4 +1,4 @@
-//! Decodes a file for the [`Store`], and tells whether it is encrypted.
+//! Decodes a file for the [`Store`], and detects whether it is encrypted.
 //!
 //! Ansible's reader of YAML skips a byte order mark, but its readers of JSON and INI do not. So a text
 //! remembers whether its file had one.

@@ -249,7 +249,7 @@ impl Files {
         written.or_cannot("write", path)
     }
 
-    /// Removes a file from the disk, and tells whether it was there.
+    /// Removes a file from the disk. Returns whether it existed.
     pub(crate) fn remove_if_present(&self, path: &Path) -> Result<bool> {
         let exists = self.entry(path)?.exists();
         if exists {

@@ -1,6 +1,6 @@
 //! Guesses from the plain text of code which keys, variables, types and files it names.
 //!
-//! This stands in for a parse where a file has a syntax error, and tells cheaply which files are worth parsing.
+//! This stands in for a parse where a file has a syntax error, and shows cheaply which files are worth parsing.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;

@@ -130,7 +130,7 @@ impl PlainSite {
         }
         let mut hosts =
             if self.tables.is_empty() { self.hosts_on(bases) } else { self.hosts(files)?.0 };
-        // The tables were not written for this revision, so a file that only the other one has is no error.
+        // The tables were not written for this revision, so a file that only the other one has is not an error.
         let is_only_in_other =
             |file: &str| !files.exists(file) && revisions[side.other()].exists(file);
         // Keep an environment if the revision has its own file, the last layer. In a table, that may be shared and ignored by git.

@@ -80,7 +80,7 @@ impl<'t> TreeChanges<'t> {
     fn try_data(&mut self, side: &TreeSide<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(&id) = side.data_files.get(path) else {
             let is_custom_data = side.is_in_custom_datadir(path) && !is_document(Path::new(path));
-            // A side that lacks the file cannot tell whether a plain level names it, so it leaves no gap.
+            // On a side that lacks the file, it is unknown whether a plain level names it, so it leaves no gap.
             // An example is the old side of a new host's own file.
             if is_custom_data && side.has_file(path) {
                 self.data.insert(path, side.name(path, self.changes));

@@ -202,7 +202,7 @@ impl HostPair<'_> {
     /// Adds the errors of a host that only the new side has.
     pub(super) fn add_errors_of_new_host(&mut self) {
         let catalog = &self.catalogs.new.catalog;
-        // If unchanged code names an unknown module, that is no new typo. The server has the module.
+        // If unchanged code names an unknown module, that is not a new typo. The server has the module.
         let only_lacks_module = |error: &Diagnostic| {
             is_of_unlisted_code(error, catalog) && self.is_in_changed_code(error) == Some(false)
         };
@@ -225,7 +225,7 @@ impl HostPair<'_> {
                 let doubt = ErrorTrend::Starts.doubt(error);
                 let doubt = format!("{doubt}, unless code that Strata cannot see declares it");
                 let at = self.locate(DiffSide::New, span_of(error));
-                // A failed lookup may have kept the old side from getting that far. The error may then be old, and is no risk.
+                // A failed lookup may have kept the old side from getting that far. The error may then be old, and does not count as a risk.
                 let risk =
                     if self.catalogs.old.has_failed_lookup { Risk::None } else { Risk::MayFail };
                 self.push_doubt(doubt, self.causes.only_key(), at).doubt_details.risk = risk;

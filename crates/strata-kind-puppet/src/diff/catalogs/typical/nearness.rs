@@ -69,7 +69,7 @@ impl TypicalComparison<'_> {
         let distances = self.uses(part).leading_to(names.into_iter());
         let mut hosts = BTreeMap::new();
         for id in self.hosts_with_class_in_data(part, &distances) {
-            // A host with a node definition of its own has its classes there, so a name in its data is no hint.
+            // A host with a node definition of its own has its classes there, so a name in its data says nothing about them.
             if fleet.typical_hosts[id as usize].node.is_none() {
                 // A name in the data is a weak hint, so these hosts come last.
                 hosts.insert(id, usize::MAX);
