@@ -62,6 +62,8 @@ pub struct Project {
     pub(crate) play_directories: Vec<String>,
     /// The names that a task of any play may set, or that a group has which only a task makes.
     pub(crate) set_names: HashSet<Key>,
+    /// Those of the names that only tasks with the module `tempfile` set.
+    pub(crate) temporary_names: HashSet<Key>,
     pub(crate) has_plugins: bool,
     pub(crate) extra_variables: Arc<Segment>,
     pub(crate) top: String,
@@ -208,6 +210,7 @@ impl Project {
             errors,
             play_directories: Vec::new(),
             set_names: HashSet::new(),
+            temporary_names: HashSet::new(),
             has_plugins: false,
         };
         project.plays = project.read_plays(&Targets::new());
@@ -521,6 +524,7 @@ impl Project {
             self.fleets[at].placements = placements;
         }
         self.collect_set_names();
+        self.temporary_names = self.plays.temporary_names();
     }
 
     fn new_host(&self, position: usize, id: usize) -> Host {

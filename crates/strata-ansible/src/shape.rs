@@ -17,6 +17,9 @@ pub(crate) const OR: &str = "\u{fdd2}";
 /// Starts a path of the project's files, where a run has an absolute one.
 pub(crate) const TOP: &str = "/«top»/";
 
+/// A path that the module `tempfile` makes. It ends with a hole, and is outside of the repository.
+pub(crate) const TEMPORARY: &str = "/«temporary»/\u{fdd0}";
+
 /// The name of a system has a capital, unless a filter has removed that. It then has one of these parts.
 const PARTS_OF_SYSTEMS: &str = "aix alma alpine amazon arch bsd centos coreos darwin debian devuan euler \
     fedora flatcar gentoo kali kylin linux mac mandr mint neon nixos openwrt oracle osmc parrot photon pop \

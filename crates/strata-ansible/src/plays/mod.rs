@@ -151,6 +151,19 @@ pub(crate) struct Condition {
     pub scope: Option<usize>,
 }
 
+impl Plays {
+    /// Lists the names that a task with the module `tempfile` registers, and that no other task sets.
+    pub(crate) fn temporary_names(&self) -> HashSet<Key> {
+        let mut temporary = HashSet::new();
+        let mut others = HashSet::new();
+        for step in self.all.iter().flat_map(|play| &play.effects.steps) {
+            let names = if step.module == "tempfile" { &mut temporary } else { &mut others };
+            names.extend(step.sets.iter().copied());
+        }
+        &temporary - &others
+    }
+}
+
 impl Effects {
     pub(crate) fn may_set(&self, name: Key) -> bool {
         self.set_names.contains(&name) || self.loaded_names.contains(&name)

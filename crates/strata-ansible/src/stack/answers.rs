@@ -12,7 +12,7 @@ use crate::jinja::{Binding, ENCRYPTED, Peers, TemplateFile, Unknown, Variables};
 use crate::layers::Layer;
 use crate::placement::LOCAL_NAMES;
 use crate::search::{Search, Touched};
-use crate::shape::{self, HOLE, SYSTEM, TOP};
+use crate::shape::{self, HOLE, SYSTEM, TEMPORARY, TOP};
 
 /// The variables that Ansible defines from the inventory and the play.
 pub(crate) const MAGIC: [&str; 5] = [
@@ -48,11 +48,15 @@ impl Stack<'_> {
             .borrow_mut()
             .entry_ref(&reason)
             .or_insert_with(|| (name.to_owned(), is_missing));
+        let candidates = self.candidates(name);
+        let is_temporary =
+            Key::known(name).is_some_and(|it| self.project.temporary_names.contains(&it));
         let shape = match name {
+            _ if is_temporary && candidates.is_empty() => TEMPORARY.to_owned(),
             "ansible_distribution" | "ansible_os_family" => SYSTEM.to_owned(),
             _ => self.path_in(name).map_or_else(|| HOLE.to_owned(), |path| format!("{TOP}{path}")),
         };
-        Binding::Unknown(Unknown { reason, shape, candidates: self.candidates(name) })
+        Binding::Unknown(Unknown { reason, shape, candidates })
     }
 
     /// Returns the path of the project's files that a variable of Ansible has.

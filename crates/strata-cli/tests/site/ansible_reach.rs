@@ -339,3 +339,30 @@ fn a_variable_counts_behind_an_unknown_file_or_statement() {
         assert!(plans.ends_with("--limit db1\n"), "{reader}: {plans}");
     }
 }
+
+#[test]
+fn a_temporary_file_is_no_file_of_the_repository() {
+    let with_tasks = |tasks: &str| {
+        project(&format!(
+            "put files/a.conf old
+            put site.yml '- hosts: web' '  tasks:' '  - {{ansible.builtin.tempfile: {{state: directory}}, register: stage}}' {tasks}"
+        ))
+    };
+    let edit = "put files/a.conf new";
+    for spared in [
+        r#"'  - copy: {src: "{{ stage.path }}/{{ ansible_hostname }}", dest: /a}'"#,
+        r#"'  - {net_put: {src: "{{ stage[\"path\"] }}/{{ item }}"}, loop: [a.conf], delegate_to: localhost}'"#,
+        r#"'  - debug: {msg: "{{ lookup(\"file\", stage.path) }}"}'"#,
+    ] {
+        let Some(site) = with_tasks(spared) else { return };
+        assert_eq!(plans(&site, edit), "", "{spared}");
+    }
+    for reached in [
+        r#"'  - copy: {src: "{{ stage.path | default(\"a.conf\") }}", dest: /a}'"#,
+        r#"'  - copy: {src: "{{ stage.path }}/../../a.conf", dest: /a}'"#,
+        r#"'  - set_fact: {stage: {path: files}}' '  - copy: {src: "{{ stage.path }}/a.conf", dest: /a}'"#,
+    ] {
+        let Some(site) = with_tasks(reached) else { return };
+        assert!(plans(&site, edit).contains("web1"), "{reached}");
+    }
+}

@@ -9,7 +9,7 @@ use crate::jinja::render::Rendering;
 use crate::jinja::special::{self, HOST, HOSTVARS, UNDEFINED, VARS};
 use crate::jinja::{Binding, Evaluator, filters, python};
 use crate::plays::members;
-use crate::shape::{self, HOLE, SYSTEM};
+use crate::shape::{self, HOLE, SYSTEM, TEMPORARY};
 
 /// These filters and methods give the same shape if they get the marks of a shape as text.
 const KEEPS_SHAPE: &str = "format join lower mandatory string trim";
@@ -151,8 +151,10 @@ impl<'r> Rendering<'r> {
         let shape = special::shape(subject);
         match (name, rest.positional) {
             ("d" | "default", [fallback]) if special::is(UNDEFINED, subject) => fallback.clone(),
+            // A task that is skipped registers no temporary path.
             ("d" | "default", [_])
-                if !special::is_failure(subject) || special::has_shape(subject) =>
+                if !special::is_failure(subject)
+                    || special::has_shape(subject) && shape != TEMPORARY =>
             {
                 subject.clone()
             }
@@ -234,8 +236,12 @@ impl Evaluator<'_> {
             }
             _ => drop(self.consume(owner)),
         }
-        // As in `ansible_facts.os_family`.
-        special::partial(if matches!(&*name, "distribution" | "os_family") { SYSTEM } else { HOLE })
+        special::partial(match &*name {
+            // As in `ansible_facts.os_family`.
+            "distribution" | "os_family" => SYSTEM,
+            "path" if special::shape(owner) == TEMPORARY => TEMPORARY,
+            _ => HOLE,
+        })
     }
 
     /// Reads the variables whose names fit a shape, from `vars`, from one host or from any.
