@@ -199,3 +199,17 @@ fn a_change_leaves_harmless_files_out_of_the_first_line() {
     assert_eq!(first_line(&text), "1 of 1 stack changes");
     has(&text, "not read  docker/requirements.txt");
 }
+
+#[test]
+fn hidden_variables_that_change_alike_share_a_line() {
+    let Some(site) = repository(
+        r#"for name in a b c d; do
+            put app/$name.tf "variable \"$name\" { sensitive = true }" "resource \"a_key\" \"$name\" { seed = var.$name }"
+            echo "$name = \"old-$name\"" >>app/terraform.tfvars
+        done"#,
+    ) else {
+        return;
+    };
+    let text = site.diff_after(4, "sed -i s/old/new/ app/terraform.tfvars");
+    has(&text, "~ var.{a, b, c, d}  (sensitive) changed");
+}

@@ -148,6 +148,8 @@ impl TreeBuilder<'_> {
     fn change_nodes(&mut self, items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {
         let options = self.options;
         let mut nodes = Vec::new();
+        // Without their values, these lines only differ in their names.
+        let mut hidden_variables = Vec::new();
         for (root_key, items) in group_by(items, |item| causing_key(&item.change.edit, options)) {
             let (resource_items, mut key_items): (Vec<_>, Vec<_>) =
                 items.into_iter().partition(|item| options.is_resource(&item.change.edit));
@@ -155,11 +157,16 @@ impl TreeBuilder<'_> {
                 self.drop_already_shown(&mut key_items, hosts);
             }
             let resources = self.resource_nodes(resource_items, hosts);
+            let may_fold = !options.is_whole() && options.has_plans() && resources.is_empty();
             match root_key {
+                Some(key) if may_fold && key_items.iter().all(is_hidden_variable) => {
+                    hidden_variables.extend(self.key_with_resources(key, &key_items, resources));
+                }
                 Some(key) => nodes.extend(self.key_with_resources(key, &key_items, resources)),
                 None => nodes.extend(resources),
             }
         }
+        nodes.extend(fold_alike(hidden_variables, options.columns));
         nodes
     }
 
@@ -363,4 +370,12 @@ fn list_assumptions(items: &[Item<'_>]) -> Option<Node> {
     }
     let texts = assumptions.iter().map(|assumption| one_line(&assumption.to_string())).collect();
     Some(Node::aside(Detail::list("assumes ", texts)))
+}
+
+/// Whether a whole variable of a stack gets a secret value.
+fn is_hidden_variable(item: &Item<'_>) -> bool {
+    let edit = &item.change.edit;
+    edit.path == edit.key
+        && edit.key.starts_with("var.")
+        && edit.new.value().is_some_and(|value| !value.marks().is_empty())
 }
