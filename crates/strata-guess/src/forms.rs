@@ -5,15 +5,78 @@ use strata_value::secret_content;
 use crate::Rarity;
 
 /// The starts that issuers give their tokens, so that scanners can find them.
-const TOKEN_STARTS: &str = "ghp_ gho_ ghu_ ghs_ ghr_ github_pat_ \
-    glpat- glrt- glrtr- gldt- glptt- glcbt- glft- glimt- glagent- gloas- glsoat- GR1348941 \
-    xoxb- xoxp- xoxa- xoxr- xoxs- xoxe- xoxe. xapp- sk_live_ rk_live_ sk_test_ rk_test_ whsec_ \
-    sk-ant- sk-proj- sk-svcacct- sk-admin- sk-or- hvs. hvb. hvr. pypi-AgE AIza GOCSPX- ya29. \
-    dop_v1_ doo_v1_ dor_v1_ dckr_pat_ dckr_oat_ tskey- glsa_ glc_ shpat_ shpss_ shpca_ ATATT lin_api_ \
-    sntrys_ sntryu_ dp.pt. dp.st. PMAK- NRAK- HRKU- rubygems_ ops_eyJ AGE-SECRET-KEY-1";
+const TOKEN_STARTS: [&str; 66] = [
+    "ghp_",
+    "gho_",
+    "ghu_",
+    "ghs_",
+    "ghr_",
+    "github_pat_",
+    "glpat-",
+    "glrt-",
+    "glrtr-",
+    "gldt-",
+    "glptt-",
+    "glcbt-",
+    "glft-",
+    "glimt-",
+    "glagent-",
+    "gloas-",
+    "glsoat-",
+    "GR1348941",
+    "xoxb-",
+    "xoxp-",
+    "xoxa-",
+    "xoxr-",
+    "xoxs-",
+    "xoxe-",
+    "xoxe.",
+    "xapp-",
+    "sk_live_",
+    "rk_live_",
+    "sk_test_",
+    "rk_test_",
+    "whsec_",
+    "sk-ant-",
+    "sk-proj-",
+    "sk-svcacct-",
+    "sk-admin-",
+    "sk-or-",
+    "hvs.",
+    "hvb.",
+    "hvr.",
+    "pypi-AgE",
+    "AIza",
+    "GOCSPX-",
+    "ya29.",
+    "dop_v1_",
+    "doo_v1_",
+    "dor_v1_",
+    "dckr_pat_",
+    "dckr_oat_",
+    "tskey-",
+    "glsa_",
+    "glc_",
+    "shpat_",
+    "shpss_",
+    "shpca_",
+    "ATATT",
+    "lin_api_",
+    "sntrys_",
+    "sntryu_",
+    "dp.pt.",
+    "dp.st.",
+    "PMAK-",
+    "NRAK-",
+    "HRKU-",
+    "rubygems_",
+    "ops_eyJ",
+    "AGE-SECRET-KEY-1",
+];
 
 /// Ordinary names start with these too, so one long run of letters and digits must follow.
-const SHORT_TOKEN_STARTS: &str = "sk- npm_ hf_ gsk_ xai- pplx- r8_ sbp_ pul- dapi";
+const SHORT_TOKEN_STARTS: [&str; 10] =
+    ["sk-", "npm_", "hf_", "gsk_", "xai-", "pplx-", "r8_", "sbp_", "pul-", "dapi"];
 
 /// The starts of the hashes of crypt(5), htpasswd and LDAP.
 const HASH_STARTS: &str = "$1$ $2a$ $2b$ $2y$ $5$ $6$ $7$ $y$ $apr1$ $argon2 {SHA} {SSHA}";
@@ -48,7 +111,10 @@ pub fn has_credential(text: &str) -> bool {
 /// Whether a whole value is a credential or a hash.
 pub(crate) fn is_secret_word(text: &str) -> bool {
     let text = text.trim();
-    !text.contains(char::is_whitespace) && credential_in(text).or_else(|| hash_in(text)).is_some()
+    let may_be_one = text.len() >= MIN_REST_BYTES || text.contains('@');
+    may_be_one
+        && !text.contains(char::is_whitespace)
+        && credential_in(text).or_else(|| hash_in(text)).is_some()
 }
 
 /// Lists the credentials and the hashes in a line, and the passwords that it passes to well-known programs.
@@ -107,7 +173,8 @@ fn credential_in(word: &str) -> Option<&str> {
     if word.len() < MIN_REST_BYTES {
         return None;
     }
-    let mut runs = word.split(|c: char| !c.is_ascii_alphanumeric() && !"_-.".contains(c));
+    let mut runs =
+        word.split(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '_' | '-' | '.'));
     runs.find(|run| is_token(run)).or_else(|| secret_of_address(word))
 }
 
@@ -126,9 +193,9 @@ fn is_token(run: &str) -> bool {
     if run.len() < MIN_REST_BYTES {
         return false;
     }
-    let rest_after = |starts: &str| starts.split(' ').find_map(|start| run.strip_prefix(start));
-    if rest_after(TOKEN_STARTS).is_some_and(is_random)
-        || rest_after(SHORT_TOKEN_STARTS).is_some_and(|rest| is_random(rest) && is_one_run(rest))
+    let rest_after = |starts: &[&str]| starts.iter().find_map(|start| run.strip_prefix(start));
+    if rest_after(&TOKEN_STARTS).is_some_and(is_random)
+        || rest_after(&SHORT_TOKEN_STARTS).is_some_and(|rest| is_random(rest) && is_one_run(rest))
     {
         return true;
     }

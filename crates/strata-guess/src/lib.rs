@@ -14,6 +14,7 @@ mod lines;
 mod names;
 mod texts;
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use globset::GlobMatcher;
@@ -85,6 +86,15 @@ impl Secrets {
     /// Returns the place of a member of a map.
     pub fn below(&self, above: &Place, name: &str) -> Place {
         let path = above.path_to(name);
+        // Most names say nothing, and are in a place that says nothing.
+        let is_neutral = !above.is_suspect() && above.content_level == Level::Open;
+        if is_neutral
+            && self.0.secret.is_empty()
+            && !name.starts_with('/')
+            && !names::has_stem(name)
+        {
+            return Place::neutral(path);
+        }
         let own_name = name.rsplit("::").next().unwrap_or(name);
         let matches = |glob: &GlobMatcher| {
             glob.is_match(own_name) || glob.is_match(name) || glob.is_match(&path)
@@ -116,7 +126,7 @@ impl Secrets {
 
     /// Returns the place of an entry. In `{name: DB_PASSWORD, value: orchid}`, the name beside the value counts.
     pub fn of_entry(&self, above: &Place, map: &Map, entry: &Entry) -> Place {
-        let name = entry.key.to_string();
+        let name = entry.key.as_str().map_or_else(|| entry.key.to_string().into(), Cow::Borrowed);
         let mut place = self.below(above, &name);
         if name == "value" {
             for naming in names::NAMING_ENTRIES {
