@@ -3,11 +3,12 @@
 //! Terraform and layered projects use this to tell which files a site reads. It parses no HCL: any text between two
 //! quotes counts as a string, and becomes a glob such as `values-*.yaml`.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use globset::{GlobBuilder, GlobSetBuilder};
-use strata_files::path::{PathExt as _, join};
+use hashbrown::HashSet;
+use strata_files::path::{PathExt as _, join, parent};
 use strata_site::diff::FileClass;
 
 use crate::{OpenSite, real};
@@ -23,7 +24,7 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
         if !seen.insert(directory.clone()) {
             continue;
         }
-        let directory = globset::escape(&directory.slashed());
+        let directory = directory.slashed();
         for file in site.module_files(&module) {
             let Ok(Some(bytes)) = site.files().read(&file, crate::input::MAX_BYTES) else {
                 continue;
@@ -41,9 +42,11 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
                 }
                 if endings.contains(literal_end(string))
                     && let Some(pattern) = pattern(string)
-                    && let Ok(glob) = GlobBuilder::new(&join(&directory, &pattern))
-                        .literal_separator(true)
-                        .build()
+                    && may_match_any(&directory, &pattern, paths)
+                    && let Ok(glob) =
+                        GlobBuilder::new(&join(&globset::escape(&directory), &pattern))
+                            .literal_separator(true)
+                            .build()
                 {
                     globs.add(glob);
                 }
@@ -67,8 +70,22 @@ fn endings_of(paths: &[PathBuf]) -> HashSet<&str> {
 
 /// Returns the end of a string that has no directory, wildcard or interpolation.
 fn literal_end(string: &str) -> &str {
-    let end = string.rsplit(['/', '\\', '}', ']', '*', '?']).next().unwrap_or(string);
-    end.rsplit_once("%s").map_or(end, |(_, after)| after)
+    let bytes = string.as_bytes();
+    for (at, byte) in bytes.iter().enumerate().rev() {
+        let ends_format = *byte == b's' && bytes[..at].ends_with(b"%");
+        if ends_format || matches!(byte, b'/' | b'\\' | b'}' | b']' | b'*' | b'?') {
+            return &string[at + 1..];
+        }
+    }
+    string
+}
+
+/// Whether a path is below the directories that a glob starts with. Most strings fail here, and need no compiled glob.
+fn may_match_any(directory: &str, pattern: &str, paths: &[PathBuf]) -> bool {
+    let wildcard = pattern.find(['*', '?', '[', '{', '\\']).unwrap_or(pattern.len());
+    let (known, rest) = pattern.split_at(wildcard);
+    let start = join(directory, parent(known));
+    rest.contains("..") || paths.iter().any(|path| path.starts_with(&start))
 }
 
 /// Turns a string into a glob, unless it is not the path of data. Each interpolation stands for any name.
