@@ -1,5 +1,8 @@
 //! The facts that Facter 4 calls legacy, and that agents no longer send since Puppet 8.
 
+use std::sync::LazyLock;
+
+use hashbrown::HashMap;
 use strata_site::model::sample::systems::OF_MACHINE;
 
 /// Each legacy fact that [`OF_MACHINE`] lacks, with the structured fact that has the same value.
@@ -52,9 +55,9 @@ pub(crate) fn is_legacy(fact: &str) -> bool {
 
 /// Returns the path of the structured fact with the same value, such as `os.family`.
 pub(crate) fn equal_fact(legacy: &str) -> Option<String> {
-    let listed = |name: &str| {
-        OF_MACHINE.iter().chain(&OTHERS).find(|names| names.0 == name).map(|names| names.1)
-    };
+    static PATHS: LazyLock<HashMap<&str, &str>> =
+        LazyLock::new(|| OTHERS.into_iter().chain(OF_MACHINE).collect());
+    let listed = |name: &str| PATHS.get(name).copied();
     if let Some(path) = listed(legacy) {
         return Some(path.to_owned());
     }

@@ -3,7 +3,7 @@
 //! A [`PublishingFilter`] then hides these texts wherever the diff has them. Besides the declared secrets, there are
 //! *guessed* ones: the values that the *judge*, [`Secrets`], suspects by their names or forms, such as `db_password`.
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_hiera::index::Outcome;
 use strata_site::model::marks::{has_leaf, hidden_if};
 use strata_site::model::parallel;
@@ -112,8 +112,11 @@ fn in_lookups(filter: &PublishingFilter, site: &Site, key: &IndexedKey) -> Secre
     let mut texts = SecretTexts::default();
     if has_secret_token {
         let question = Question::new(site, &key.name, None);
+        let mut seen = HashSet::new();
         for hosts in question.groups() {
-            if let Outcome::Value(value) = question.outcome(hosts[0]) {
+            if let Outcome::Value(value) = question.outcome(hosts[0])
+                && seen.insert(value.clone())
+            {
                 texts.add_named(guesses, key.name.as_str(), &value);
             }
         }
