@@ -6,11 +6,12 @@
 //! that these lead to, and so on.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use strata_files::Entries;
 use strata_files::path::{self, below};
 
-use super::outlook::{Exits, ModuleTextScan};
+use super::outlook::{Exits, ModuleTextScan, may_lead_to};
 use super::{Reach, StackDefinition, Survey};
 
 /// The most entries to read below a hidden or linked directory. If it has more, assume that its
@@ -38,7 +39,12 @@ impl Survey<'_> {
             exits.extend(&Exits::of(text));
         }
         // These are positions in `other_files`.
-        let mut unread: BTreeSet<usize> = (0..self.listing.other_files.len()).collect();
+        let mut pending = Vec::new();
+        for directory in reach.directories.iter().chain(&reach.passed) {
+            let find = || self.positions_where(|path| below(directory, path).is_some());
+            pending.extend_from_slice(&self.files_below.get_or_init(directory.clone(), find));
+        }
+        let mut read = BTreeSet::new();
         loop {
             let known = exits.without_any_path();
             if data.iter().any(|path| exits.may_lead_to(path))
@@ -46,23 +52,23 @@ impl Survey<'_> {
             {
                 return true;
             }
-            let mut reached = Vec::new();
-            for &position in &unread {
-                let path = &self.listing.other_files[position];
-                let mut directories = reach.directories.iter().chain(&reach.passed);
-                let is_own = directories.any(|directory| below(directory, path).is_some());
-                if is_own || (!known.is_empty() && known.may_lead_to(path)) {
-                    reached.push(position);
-                }
+            for exit in known.iter() {
+                let find = || self.positions_where(|path| may_lead_to(exit, path));
+                pending.extend_from_slice(&self.files_behind.get_or_init(exit.to_owned(), find));
             }
-            if reached.is_empty() {
+            pending.retain(|position| read.insert(*position));
+            if pending.is_empty() {
                 return false;
             }
-            for position in reached {
-                unread.remove(&position);
+            for position in pending.drain(..) {
                 exits.extend(self.exits_of_file(position));
             }
         }
+    }
+
+    fn positions_where(&self, is_wanted: impl Fn(&str) -> bool) -> Arc<[usize]> {
+        let files = &self.listing.other_files;
+        (0..files.len()).filter(|position| is_wanted(&files[*position])).collect()
     }
 
     /// Whether a module of a stack may get an absolute path. A module that the survey has not read may.

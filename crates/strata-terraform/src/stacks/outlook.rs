@@ -114,17 +114,12 @@ impl Exits {
         self.0.is_empty()
     }
 
-    /// Whether an exit may lead to a path, or through it: the path may be a link or a submodule on the way.
+    pub(super) fn iter(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(String::as_str)
+    }
+
     pub(super) fn may_lead_to(&self, path: &str) -> bool {
-        // The `..` may end in any directory above the path, so try `a/b/c`, `b/c` and `c`.
-        let mut tail = path;
-        loop {
-            if self.0.iter().any(|exit| tail.starts_with(exit) || leads_through(exit, tail)) {
-                return true;
-            }
-            let Some((_, shorter)) = tail.split_once('/') else { return false };
-            tail = shorter;
-        }
+        self.iter().any(|exit| may_lead_to(exit, path))
     }
 
     /// Adds the exit of each `..` in a text whose offset `is_wanted` accepts.
@@ -137,6 +132,19 @@ impl Exits {
                 self.0.insert(exit_at_start_of(after).to_owned());
             }
         }
+    }
+}
+
+/// Whether an exit may lead to a path, or through it: the path may be a link or a submodule on the way.
+pub(super) fn may_lead_to(exit: &str, path: &str) -> bool {
+    // The `..` may end in any directory above the path, so try `a/b/c`, `b/c` and `c`.
+    let mut tail = path;
+    loop {
+        if tail.starts_with(exit) || leads_through(exit, tail) {
+            return true;
+        }
+        let Some((_, shorter)) = tail.split_once('/') else { return false };
+        tail = shorter;
     }
 }
 

@@ -12,6 +12,7 @@ use super::tfvars::TfvarsFile;
 use super::variants::{self, StacksOfRoot};
 use super::{Checkout, Listing, Repository, StackDefinition, atlantis, workspaces};
 use crate::declarations::Declarations;
+use crate::terragrunt::OnceMap;
 use crate::{FetchedPackages, ParsedModules};
 
 /// The declarations in the modules and the variable files of a repository.
@@ -26,6 +27,10 @@ pub struct Survey<'s> {
     pub(super) tfvars_files: Vec<TfvarsFile<'s>>,
     /// The exits of each of [`Listing::other_files`], in the same order. They are read on first use.
     pub(super) exits_of_files: Vec<OnceLock<Exits>>,
+    /// For a directory, the positions of the other files below it.
+    pub(super) files_below: OnceMap<String, Arc<[usize]>>,
+    /// For an exit, the positions of the other files that it may lead to.
+    pub(super) files_behind: OnceMap<String, Arc<[usize]>>,
     pub(super) checkout: Checkout,
 }
 
@@ -73,6 +78,8 @@ impl<'s> Survey<'s> {
             modules,
             tfvars_files,
             exits_of_files: vec![OnceLock::new(); listing.other_files.len()],
+            files_below: OnceMap::default(),
+            files_behind: OnceMap::default(),
             checkout,
         }
     }
