@@ -66,6 +66,11 @@ impl<T> OldAndNew<T> {
         OldAndNew { old: &self.old, new: &self.new }
     }
 
+    /// Borrows both values mutably.
+    pub const fn as_mut(&mut self) -> OldAndNew<&mut T> {
+        OldAndNew { old: &mut self.old, new: &mut self.new }
+    }
+
     /// Yields the old value, and then the new one.
     pub fn iter(&self) -> std::array::IntoIter<&T, 2> {
         self.as_ref().into_iter()

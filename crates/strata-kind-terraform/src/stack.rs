@@ -131,7 +131,8 @@ impl Stack {
         let is_equal = found.changes.is_empty() && found.fallback.is_empty();
         let mut verdicts =
             account.verdicts(if is_equal { FoundChanges::None } else { FoundChanges::Planned });
-        let of_providers = lock::compare(OldAndNew::same(&name), revisions, sources, &mut verdicts);
+        let of_providers =
+            lock::compare(OldAndNew::same(&name), revisions, request, sources, &mut verdicts);
         // The fallback counts only if there is no other change, so the providers must not displace it.
         if found.changes.is_empty() {
             found.fallback.extend(of_providers);

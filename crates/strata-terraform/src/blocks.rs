@@ -198,6 +198,20 @@ impl Body {
         self.arguments.iter().find(|(it, _)| *it == name).map(|(_, expression)| expression)
     }
 
+    /// Lists its arguments, and all expressions of its nested blocks.
+    pub(crate) fn expressions(&self) -> Vec<&Expression> {
+        let mut all = Vec::new();
+        let mut pending = vec![self];
+        while let Some(body) = pending.pop() {
+            all.extend(body.arguments.iter().map(|(_, expression)| expression));
+            for block in &body.blocks {
+                all.extend(block.repetition.iter().map(|(_, for_each)| for_each));
+                pending.push(&block.body);
+            }
+        }
+        all
+    }
+
     /// The parser's limit on nesting bounds the recursion.
     fn read(syntax: &schema::Body<'_>, file: &SourceFile, skipped: &[&str]) -> Self {
         let mut body = Self::default();

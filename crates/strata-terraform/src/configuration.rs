@@ -1,7 +1,7 @@
 //! A root module with its local child modules, and the values of its variables.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
 use strata_eval::Scope;
@@ -16,7 +16,7 @@ use crate::links::part_of;
 use crate::state::{Kind, Node};
 use crate::terragrunt::Handover;
 use crate::traces::{Trace, Traces};
-use crate::{EPHEMERAL, Host, Inputs, Purpose, RemoteCall, RemoteSource, Unreached, VariableFile};
+use crate::{EPHEMERAL, Host, Inputs, RemoteCall, RemoteSource, VariableFile};
 
 #[derive(Debug)]
 pub(crate) struct Configuration {
@@ -28,14 +28,13 @@ pub(crate) struct Configuration {
     pub(crate) given: Map,
     pub(crate) warnings: Diagnostics,
     pub(crate) variable_files: Vec<VariableFile>,
-    pub(crate) purpose: Purpose,
     /// The absolute path of the root module.
     pub(crate) home: String,
+    homes: OnceLock<Vec<String>>,
     pub(crate) has_chosen_workspace: bool,
     pub(crate) unit: Option<Arc<Handover>>,
     pub(crate) traces: Traces,
     pub(crate) remote_calls: Vec<RemoteCall>,
-    pub(crate) skipped: Unreached,
 }
 
 /// The files of one directory.
@@ -103,19 +102,20 @@ impl Configuration {
             given: inputs.given.clone(),
             warnings: messages,
             variable_files: files,
-            purpose: inputs.purpose,
             home: path::join(&host.working_directory(), &host.files().identity(directory)),
+            homes: OnceLock::new(),
             has_chosen_workspace: chosen.is_some(),
             unit,
             traces,
             remote_calls: loader.remote_calls,
-            skipped: inputs.skipped.clone(),
         })
     }
 
-    /// Whether a block or a text of a frame is left to the evaluation of another version.
-    pub(crate) fn skips(&self, frame: usize, address: &str) -> bool {
-        frame == 0 && self.skipped.has(address)
+    /// Lists the absolute paths of the directories of its modules.
+    pub(crate) fn homes(&self) -> &[String] {
+        self.homes.get_or_init(|| {
+            self.modules.iter().map(|module| path::join(&self.home, &module.directory)).collect()
+        })
     }
 
     /// Says for each module whether it is among some, or calls one of them in any number of steps.
@@ -202,12 +202,7 @@ impl Loader<'_> {
         if early::is_local(source) {
             return Some(self.without_links(path::join(&parent.directory, source)));
         }
-        // Without any, the blocks need not be read.
-        if self.inputs.installed.is_empty() && self.inputs.overlay.is_none() {
-            return None;
-        }
-        let block = parent.declarations.blocks().by_address.get(&format!("module.{call}"))?;
-        let version = block.body.argument(Key::new("version"));
+        let version = parent.declarations.module_versions.get(call);
         let version = version.map(|it| it.evaluate(&Scope::new())).transpose().ok()?;
         let constraint = version.as_ref().and_then(Value::as_str);
         let installed = self.inputs.installed.iter().find(|it| it.serves(call, source, constraint));

@@ -54,6 +54,8 @@ pub(crate) struct Declarations {
     pub(crate) objects: BTreeMap<Vec<String>, Source>,
     /// The `source` of each module call.
     pub(crate) module_sources: BTreeMap<String, Expression>,
+    /// The `version` of each module call that has one.
+    pub(crate) module_versions: BTreeMap<String, Expression>,
     /// The paths of all files that were read.
     pub(crate) paths: Vec<String>,
     /// The valid files, each with whether it overrides the others.
@@ -230,13 +232,14 @@ impl Reader {
     }
 
     fn module_source(&mut self, block: &Block<'_>, file: &SourceFile) {
-        let (content, ..) = block.body.partial_content(&Schema::new().optional("source"));
-        if let Some(label) = block.labels.first()
-            && let Some(expression) = content.attribute("source").and_then(|it| it.expression)
-        {
-            self.found
-                .module_sources
-                .insert(label.value.to_string(), Expression::new(expression, file));
+        let schema = Schema::new().optional("source").optional("version");
+        let (content, ..) = block.body.partial_content(&schema);
+        let Some(label) = block.labels.first() else { return };
+        let Declarations { module_sources, module_versions, .. } = &mut self.found;
+        for (name, by_call) in [("source", module_sources), ("version", module_versions)] {
+            if let Some(expression) = content.attribute(name).and_then(|it| it.expression) {
+                by_call.insert(label.value.to_string(), Expression::new(expression, file));
+            }
         }
     }
 

@@ -159,6 +159,10 @@ impl Expression {
         within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
     }
 
+    pub(crate) fn may_call_sensitive(&self) -> bool {
+        self.source.contains("sensitive")
+    }
+
     pub(crate) fn has_text_of(&self, other: &Self) -> bool {
         self.source == other.source && self.is_json == other.is_json
     }

@@ -17,8 +17,8 @@ use crate::traces::{Trace, Traces};
 use crate::variable::{Assigned, Variable, constant};
 use crate::variable_files::variable_file;
 use crate::{
-    FetchedPackages, Host, InstalledModule, ParsedModules, Unreached, VariableFile, arguments,
-    digest, encrypted,
+    FetchedPackages, Host, InstalledModule, ParsedModules, VariableFile, arguments, digest,
+    encrypted,
 };
 
 /// What the caller adds to the module's own files and the environment.
@@ -35,12 +35,8 @@ pub struct Inputs {
     pub parsed: Arc<ParsedModules>,
     /// The modules that are not local, and that a call may enter.
     pub installed: Vec<InstalledModule>,
-    /// What the [items](crate::Module::items) are for.
-    pub purpose: Purpose,
     /// The [places](crate::RemoteCall::place) of the fetched modules that no call may enter.
     pub opaque: BTreeSet<String>,
-    /// The blocks that the [items](crate::Module::items) and the [review](crate::Module::review) leave out.
-    pub skipped: Unreached,
     /// The files of the host, if they have fetched modules or those of a unit.
     pub(crate) overlay: Option<Arc<Overlay>>,
     pub(crate) unit: Option<Arc<Handover>>,

@@ -122,13 +122,13 @@ impl Module {
         let declared = &configuration.modules[0].declarations;
         let mut run = Run::new(configuration, &mut self.state, scope);
         let mut items = Vec::new();
-        items.extend(configuration.variables.keys().map(|name| run.named(Kind::Variable, name)));
+        run.add_named(Kind::Variable, configuration.variables.keys(), &mut items);
         if let Some(unit) = &configuration.unit {
             items.extend(of_unit(unit, &items));
         }
-        items.extend(declared.locals.keys().map(|name| run.named(Kind::Local, name)));
+        run.add_named(Kind::Local, declared.locals.keys(), &mut items);
         run.add_blocks(0, &mut items);
-        items.extend(declared.outputs.keys().map(|name| run.named(Kind::Output, name)));
+        run.add_named(Kind::Output, declared.outputs.keys(), &mut items);
         items
     }
 
@@ -223,8 +223,21 @@ struct Arguments<'c> {
 }
 
 impl<'c> Run<'c, '_> {
-    fn named(&mut self, kind: Kind, name: &str) -> Item {
-        let node = Node { frame: 0, kind, name: Key::new(name) };
+    fn add_named(
+        &mut self,
+        kind: Kind,
+        names: impl Iterator<Item = &'c String>,
+        items: &mut Vec<Item>,
+    ) {
+        for name in names {
+            let node = Node { frame: 0, kind, name: Key::new(name) };
+            if !self.state.skips(0, &self.state.address(node)) {
+                items.push(self.named(node));
+            }
+        }
+    }
+
+    fn named(&mut self, node: Node) -> Item {
         let mut value = self.node(node);
         let mut definition = self.state.definition(self.configuration, node);
         if let (Some((place, expression)), Ok(whole)) = (&mut definition, &value)
@@ -264,8 +277,7 @@ impl<'c> Run<'c, '_> {
         place: &Place<'_>,
         call: &'c Expression,
     ) -> Option<(&'c Expression, Value)> {
-        let inner =
-            call.encoded.as_deref().filter(|_| self.configuration.purpose != Purpose::Values)?;
+        let inner = call.encoded.as_deref().filter(|_| self.state.purpose != Purpose::Values)?;
         let value = self.evaluate(place, inner).ok()?;
         // One that is unknown as a whole says no more, and null would read as no argument.
         (value.as_map().is_some() || value.as_seq().is_some()).then_some((inner, value))
@@ -279,7 +291,7 @@ impl<'c> Run<'c, '_> {
             let node = Node { frame, kind: Kind::Instances, name: Key::new(name) };
             // A reference to a skipped block still follows its instances.
             let instances = self.node(node);
-            if self.configuration.skips(frame, name) {
+            if self.state.skips(frame, name) {
                 continue;
             }
             if let Err(errors) = instances {
@@ -310,7 +322,7 @@ impl<'c> Run<'c, '_> {
             }
         }
         for (name, text) in &blocks.texts {
-            if self.configuration.skips(frame, name) {
+            if self.state.skips(frame, name) {
                 continue;
             }
             let address = format!("{}{name}", self.state.frames[frame].prefix);

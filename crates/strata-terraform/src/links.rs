@@ -16,7 +16,7 @@ use std::sync::{Arc, PoisonError};
 use strata_diagnostics::SourceFile;
 use strata_eval::Scope;
 use strata_syntax::Parsed;
-use strata_value::{Step, Value};
+use strata_value::{Key, Step, Value};
 
 use crate::Expression;
 use crate::expression::Reference;
@@ -121,15 +121,24 @@ impl<'c> View<'c> {
         {
             (key, steps) = (Some(*first), rest);
         }
+        let outputs = &child.declarations.outputs;
         let mut links = Vec::new();
         for (_, frame) in
             self.frames_of(block).filter(|(it, _)| key.is_none_or(|key| it.is_at(key)))
         {
-            for name in child.declarations.outputs.keys() {
-                links.extend(link_by_name(
-                    Node { frame, kind: Kind::Output, name: name.as_str().into() },
-                    steps,
-                ));
+            let node = |name| Node { frame, kind: Kind::Output, name };
+            match steps.first() {
+                None => {
+                    for name in outputs.keys() {
+                        links.push(Link::Value(node(Key::new(name)), Vec::new()));
+                    }
+                }
+                Some(Step::Key(name))
+                    if outputs.contains_key(name.as_str().unwrap_or_default()) =>
+                {
+                    links.push(Link::Value(node(*name), steps[1..].to_vec()));
+                }
+                Some(_) => {}
             }
         }
         links

@@ -1,6 +1,7 @@
 //! [`Module`]: a root module, and the questions that can be asked of it.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::Scope;
@@ -11,12 +12,12 @@ use crate::configuration::{Configuration, Declared, object};
 use crate::resolve::Target;
 use crate::run::Run;
 use crate::state::{Kind, Node, Place, State, View};
-use crate::{Expression, Host, Inputs, RemoteCall, Source, VariableFile};
+use crate::{Expression, Host, Inputs, Purpose, RemoteCall, Source, Unreached, VariableFile};
 
 /// A root module with values for its variables, and the local modules that it calls.
 #[derive(Debug)]
 pub struct Module {
-    pub(crate) configuration: Configuration,
+    pub(crate) configuration: Arc<Configuration>,
     pub(crate) state: State,
     directory: String,
 }
@@ -29,8 +30,20 @@ impl Module {
         inputs: &Inputs,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
-        let configuration = Configuration::load(host, directory, inputs, sources)?;
+        let configuration = Arc::new(Configuration::load(host, directory, inputs, sources)?);
         Ok(Self { configuration, state: State::default(), directory: directory.to_owned() })
+    }
+
+    /// Returns the same module with nothing evaluated yet. It reads no file again.
+    ///
+    /// Its [items](Self::items) and its [review](Self::review) leave out what is `skipped`.
+    #[must_use]
+    pub fn restarted(&self, purpose: Purpose, skipped: Unreached) -> Self {
+        let mut state = State::default();
+        state.purpose = purpose;
+        state.skipped = skipped;
+        let configuration = Arc::clone(&self.configuration);
+        Self { configuration, state, directory: self.directory.clone() }
     }
 
     /// Returns the warnings from loading, such as a value for a variable that does not exist.
@@ -73,7 +86,7 @@ impl Module {
     /// Returns the names that expressions can use, with unknown values for the locals and outputs that none
     /// has needed yet.
     pub fn names(&self) -> Map {
-        let Configuration { modules, variables, given, .. } = &self.configuration;
+        let Configuration { modules, variables, given, .. } = &*self.configuration;
         let declared = &modules[0].declarations;
         let value =
             |kind, name: &str| self.view().value(Node { frame: 0, kind, name: Key::new(name) });

@@ -50,6 +50,8 @@ struct Search<'c, 's> {
     visited: HashSet<(Node, Vec<Step>)>,
     /// The addresses of the causes. Only the nearest reference to each is listed.
     addresses: HashSet<String>,
+    /// The blocks among the causes.
+    blocks: HashSet<Node>,
     hasher: DefaultHasher,
     found: Origins,
 }
@@ -75,6 +77,7 @@ impl Origins {
             queue: starts.into_iter().collect(),
             visited: HashSet::new(),
             addresses: HashSet::new(),
+            blocks: HashSet::new(),
             hasher: DefaultHasher::new(),
             found: Self::default(),
         };
@@ -237,7 +240,9 @@ impl<'c> Search<'c, '_> {
         cause.address.insert_str(0, &state.frames[node.frame].prefix);
         self.add(cause);
 
-        self.found.blocks.insert((state.address(node), object.source == Source::Resource));
+        if self.blocks.insert(node) {
+            self.found.blocks.insert((state.address(node), object.source == Source::Resource));
+        }
         // With one instance chosen, it does not matter which others there are.
         let after = expression.source_after(reference);
         let is_chosen = reference.steps.len() > object.steps
@@ -248,7 +253,8 @@ impl<'c> Search<'c, '_> {
     }
 
     fn add(&mut self, cause: Cause) {
-        if self.addresses.insert(cause.address.clone()) {
+        if !self.addresses.contains(&cause.address) {
+            self.addresses.insert(cause.address.clone());
             self.found.causes.push(cause);
         }
     }

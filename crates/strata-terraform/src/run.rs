@@ -198,7 +198,7 @@ impl<'c, 's> Run<'c, 's> {
     }
 
     pub(crate) fn is_sketch(&self) -> bool {
-        self.configuration.purpose == Purpose::Sketch
+        self.state.purpose == Purpose::Sketch
     }
 
     /// A stand-in often has the wrong type, so a node that fails gets one too.

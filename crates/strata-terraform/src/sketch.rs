@@ -4,7 +4,7 @@
 //! attribute is the string `${aws_db_instance.main.address}`, so the lines of the template appear. A condition
 //! may take the wrong branch for such a string. So a sketch proves a change only if the text shows every stand-in.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use strata_value::{Key, Map, Step, Value};
 
@@ -39,14 +39,18 @@ impl View<'_> {
         let mut paths = Vec::new();
         for reference in &expression.references {
             let names = (0..object.steps).map_while(|at| reference.name(at));
-            if [reference.root].into_iter().chain(names).eq(object.address.iter().copied()) {
-                paths.extend(reference.steps.get(skipped..).map(<[Step]>::to_vec));
+            let start = [reference.root].into_iter().chain(names);
+            if start.zip(object.address).all(|(own, name)| own == *name) {
+                paths.push(reference.steps.get(skipped..).unwrap_or_default().to_vec());
             }
         }
         // After a computed index or in a loop, an attribute is part of no reference.
-        for after_dot in expression.source_at(&[]).split('.').skip(1) {
-            let name = after_dot.split(|c: char| !c.is_alphanumeric() && c != '_').next();
-            paths.extend(name.map(|it| vec![Step::Key(Key::new(it))]));
+        if paths.is_empty() || paths.iter().any(Vec::is_empty) {
+            let mut names = BTreeSet::new();
+            for after_dot in expression.source_at(&[]).split('.').skip(1) {
+                names.extend(after_dot.split(|c: char| !c.is_alphanumeric() && c != '_').next());
+            }
+            paths.extend(names.into_iter().map(|name| vec![Step::Key(Key::new(name))]));
         }
         let paths: Vec<_> = paths.iter().map(Vec::as_slice).collect();
         let address = self.state.address(block);
@@ -60,25 +64,35 @@ impl View<'_> {
 
 /// Builds the smallest value that has a stand-in at the end of each path.
 fn with_parts(address: &str, paths: &[&[Step]]) -> Value {
-    let below = |step: Step| -> Vec<_> {
-        paths.iter().filter_map(|path| path.strip_prefix(&[step])).collect()
-    };
-    let mut names = BTreeSet::new();
-    let mut last_index = None;
-    for step in paths.iter().filter_map(|path| path.first()) {
-        match step {
-            Step::Key(name) => names.extend(name.as_str()),
-            Step::Index(index) => last_index = last_index.max(Some(MAX_INDEX.min(*index))),
+    let mut by_name: BTreeMap<&str, Vec<&[Step]>> = BTreeMap::new();
+    let mut by_index: Vec<Vec<&[Step]>> = Vec::new();
+    for path in paths {
+        match path {
+            [Step::Key(name), rest @ ..] => {
+                by_name.entry(name.as_str().unwrap_or_default()).or_default().push(rest);
+            }
+            [Step::Index(index), rest @ ..] => {
+                by_index.resize(by_index.len().max(MAX_INDEX.min(*index) + 1), Vec::new());
+                if let Some(below) = by_index.get_mut(*index) {
+                    below.push(rest);
+                }
+            }
+            [] => {}
         }
     }
-    if !names.is_empty() {
-        let attribute = |name| {
-            let key = Key::new(name);
-            (key, with_parts(&format!("{address}.{name}"), &below(Step::Key(key))))
-        };
-        return Value::object(names.into_iter().map(attribute).collect::<Map>());
+    if !by_name.is_empty() {
+        let mut attributes = Vec::new();
+        for (name, below) in by_name {
+            attributes.push((Key::new(name), with_parts(&format!("{address}.{name}"), &below)));
+        }
+        return Value::object(Map::from_iter(attributes));
     }
-    let Some(last) = last_index else { return stand_in(address) };
-    let element = |index| with_parts(&format!("{address}[{index}]"), &below(Step::Index(index)));
-    Value::tuple((0..=last).map(element).collect::<Vec<_>>())
+    if by_index.is_empty() {
+        return stand_in(address);
+    }
+    let mut elements = Vec::new();
+    for (index, below) in by_index.iter().enumerate() {
+        elements.push(with_parts(&format!("{address}[{index}]"), below));
+    }
+    Value::tuple(elements)
 }

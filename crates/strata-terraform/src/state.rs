@@ -14,11 +14,16 @@ use crate::expression::Reference;
 use crate::instances::{Instance, InstanceKey, collected};
 use crate::links::part_of;
 use crate::resolve::{Object, Target, Undeclared};
-use crate::{Expression, Purpose, Source, digest};
+use crate::{Expression, Purpose, Source, Unreached, digest};
 
 /// What has been computed so far.
 #[derive(Debug)]
 pub(crate) struct State {
+    pub(crate) purpose: Purpose,
+    /// The blocks and values of the root that are left to the evaluation of another version.
+    pub(crate) skipped: Unreached,
+    /// Whether each resource and data source is one unknown value, whatever its instances are. Its block is then not read.
+    pub(crate) ignores_instances: bool,
     /// The root comes first.
     pub(crate) frames: Vec<Frame>,
     /// They depend only on variables that have passed their validations.
@@ -84,6 +89,9 @@ pub(crate) struct View<'c> {
 impl Default for State {
     fn default() -> Self {
         Self {
+            purpose: Purpose::default(),
+            skipped: Unreached::default(),
+            ignores_instances: false,
             frames: vec![Frame { module: 0, prefix: String::new(), call: None, depth: 0 }],
             values: HashMap::new(),
             digests: Mutex::default(),
@@ -96,6 +104,11 @@ impl Default for State {
 }
 
 impl State {
+    /// Whether a block, a text or a value of a frame is left to the evaluation of another version.
+    pub(crate) fn skips(&self, frame: usize, address: &str) -> bool {
+        frame == 0 && self.skipped.has(address)
+    }
+
     /// Digests a part of the value of a node. Returns `None` if the node has no value.
     pub(crate) fn digest(&self, node: Node, path: &[Step]) -> Option<u64> {
         let value = self.values.get(&node)?;
@@ -122,6 +135,9 @@ impl State {
         configuration: &'c Configuration,
         node: Node,
     ) -> Option<&'c Block> {
+        if self.ignores_instances && !node.text().starts_with("module.") {
+            return None;
+        }
         self.module(configuration, node.frame).declarations.blocks().by_address.get(node.text())
     }
 
@@ -368,7 +384,7 @@ impl<'c> View<'c> {
     fn object(self, frame: usize, object: &Object<'_>, expression: &Expression) -> Value {
         let block = Node { frame, kind: Kind::Instances, name: object.key };
         if self.child(frame, object).is_none() {
-            return match self.configuration.purpose {
+            return match self.state.purpose {
                 Purpose::Sketch => self.sketch(block, object, expression),
                 _ => self.value(block),
             };

@@ -1,7 +1,7 @@
-//! Finds the blocks of a root module that a change cannot reach, so that one evaluation serves both versions.
+//! Finds the blocks and values of a root module that a change cannot reach, so that one evaluation serves both versions.
 //!
-//! A change starts at each variable with another value, and at each local, block and child module with other code.
-//! It spreads along the references:
+//! A change starts at each variable with another value, and at each local, block and child module with other code
+//! or that reads a changed file. It spreads along the references:
 //!
 //! ```hcl
 //! locals { size = 2 }                                 # the change
@@ -12,6 +12,7 @@
 //! The attributes of a resource are unknown on both sides, so only its instances pass a change on.
 //! [Doubts](crate::doubts) about them need just the items, and those of `module.dns` are the same.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
@@ -23,10 +24,11 @@ use crate::resolve::Target;
 use crate::state::{Kind, Node};
 use crate::{Expression, Item, Module, digest, review};
 
-/// Some blocks of a root module, which are the same in two versions if their functions read the same files.
+/// Some blocks, variables and locals of a root module, which are the same in two versions.
 #[derive(Clone, Debug, Default)]
 pub struct Unreached {
-    addresses: Arc<HashSet<String>>,
+    blocks: Arc<HashSet<String>>,
+    values: Arc<HashSet<String>>,
     has_all_blocks: bool,
 }
 
@@ -41,28 +43,33 @@ struct Search<'c> {
 }
 
 impl Module {
-    /// Finds the blocks that no difference from an older version can reach. It evaluates nothing.
-    pub fn unreached_since(&self, old: &Self) -> Unreached {
-        let (old, new) = (&old.configuration, &self.configuration);
+    /// Finds what no difference from an older version can reach. It evaluates nothing.
+    ///
+    /// `file_readers` has the addresses for which a function [may read](Self::file_readers) a file that differs.
+    pub fn unreached_since(&self, old: &Self, file_readers: &BTreeSet<String>) -> Unreached {
+        let (old, new) = (&*old.configuration, &*self.configuration);
         if !are_comparable(old, new) {
             return Unreached::default();
         }
         let mut search = Search { old, new, readers: HashMap::new(), changed: Vec::new() };
         search.add_values();
         search.add_blocks();
+        search.add_file_readers(file_readers);
         let reached = search.spread();
-        // The address of a provider may be the start of another, and that of a resource may look like a value's.
-        let may_be_skipped = |address: &&String| {
+
+        let mut blocks = HashSet::new();
+        let mut has_all_blocks = true;
+        for address in new.modules[0].declarations.blocks().by_address.keys() {
+            // The address of a provider may be the start of another, and that of a resource may look like a value's.
             let kind = address.split('.').next().unwrap_or_default();
-            kind.contains('_') || matches!(kind, "data" | "module")
-        };
-        let is_reached = |address: &String| reached.contains(&(Kind::Call, Key::new(address)));
-        let blocks = new.modules[0].declarations.blocks().by_address.keys();
-        let unreached = blocks.clone().filter(may_be_skipped).filter(|it| !is_reached(it));
-        Unreached {
-            addresses: Arc::new(unreached.cloned().collect()),
-            has_all_blocks: !blocks.clone().any(is_reached),
+            if reached.contains(&(Kind::Call, Key::new(address))) {
+                has_all_blocks = false;
+            } else if kind.contains('_') || matches!(kind, "data" | "module") {
+                blocks.insert(address.clone());
+            }
         }
+        let values = unreached_values(new, &reached);
+        Unreached { blocks: Arc::new(blocks), values: Arc::new(values), has_all_blocks }
     }
 }
 
@@ -72,17 +79,43 @@ impl Unreached {
         self.has_all_blocks
     }
 
-    /// Copies the items of these blocks from the evaluation that has them.
+    /// Returns only the blocks.
+    #[must_use]
+    pub fn without_values(&self) -> Self {
+        Self { values: Arc::default(), ..self.clone() }
+    }
+
+    /// Copies the items of these blocks and values from the evaluation that has them.
     pub fn items_in<'i>(&'i self, items: &'i [Item]) -> impl Iterator<Item = Item> + 'i {
         items.iter().filter(|it| self.has(&it.address)).cloned()
     }
 
-    /// Whether an address is that of one of the blocks, or of something in it.
-    pub(crate) fn has(&self, address: &str) -> bool {
+    /// Whether an address is that of one of the blocks or values, or of something in it.
+    pub fn has(&self, address: &str) -> bool {
         let names = if address.starts_with("data.") { 3 } else { 2 };
         let end = address.match_indices(['.', '[']).nth(names - 1).map(|(at, _)| at);
-        self.addresses.contains(&address[..end.unwrap_or(address.len())])
+        let start = &address[..end.unwrap_or(address.len())];
+        self.blocks.contains(start) || self.values.contains(start)
     }
+}
+
+/// Lists the addresses of the variables and locals that one evaluation may leave to the other.
+fn unreached_values(new: &Configuration, reached: &HashSet<Name>) -> HashSet<String> {
+    let declared = &new.modules[0].declarations;
+    let mut addresses = HashSet::new();
+    for name in new.variables.keys() {
+        if !reached.contains(&(Kind::Variable, Key::new(name))) {
+            addresses.insert(format!("var.{name}"));
+        }
+    }
+    for (name, expression) in &declared.locals {
+        // Each review must report the secrets of its own side.
+        if !reached.contains(&(Kind::Local, Key::new(name))) && !expression.may_call_sensitive() {
+            addresses.insert(format!("local.{name}"));
+        }
+    }
+    addresses.retain(|address| !declared.blocks().by_address.contains_key(address));
+    addresses
 }
 
 /// Functions may read the files that Terragrunt generates. And the errors of a malformed block are not in its items.
@@ -149,7 +182,9 @@ impl Search<'_> {
             if let Some(switch) = &block.switch {
                 self.add_references(value, switch.expression());
             }
-            self.add_body(whole, &block.body);
+            for expression in block.body.expressions() {
+                self.add_references(whole, expression);
+            }
         }
         for (name, text) in old.texts.iter().chain(&new.texts) {
             let Some(owner) = text.owner.as_ref().map(|it| (Kind::Call, Key::new(it))) else {
@@ -180,16 +215,14 @@ impl Search<'_> {
         self.new.modules.iter().enumerate().map(|(at, it)| at == 0 || !is_same(it)).collect()
     }
 
-    /// The parser's limit on nesting bounds the recursion.
-    fn add_body(&mut self, reader: Name, body: &Body) {
-        for (_, expression) in &body.arguments {
-            self.add_references(reader, expression);
-        }
-        for block in &body.blocks {
-            if let Some((_, for_each)) = &block.repetition {
-                self.add_references(reader, for_each);
+    fn add_file_readers(&mut self, addresses: &BTreeSet<String>) {
+        for address in addresses {
+            self.changed.push((Kind::Instances, Key::new(address)));
+            match address.split_once('.') {
+                Some(("var", name)) => self.changed.push((Kind::Variable, Key::new(name))),
+                Some(("local", name)) => self.changed.push((Kind::Local, Key::new(name))),
+                _ => {}
             }
-            self.add_body(reader, &block.body);
         }
     }
 
@@ -216,15 +249,21 @@ impl Search<'_> {
     }
 }
 
-/// Digests all that the readers of a variable depend on. It is `None` if there is no value.
+/// Digests all that the item, the review and the readers of a variable depend on. It is `None` if there is no value.
 fn digest_of_variable(configuration: &Configuration, name: &str) -> Option<u64> {
     let value = configuration.variables.get(name)?.as_ref().ok()?;
     let node = Node { frame: 0, kind: Kind::Variable, name: Key::new(name) };
-    let trace = configuration.trace_of(node, &[]).map(|it| it.identity);
+    let trace = configuration.trace_of(node, &[]);
     let declared = configuration.modules[0].declarations.variables.get(name);
     let rules = declared.iter().flat_map(|it| &it.validations);
     let rules: Vec<_> = rules.map(|it| (it.condition.code(), it.message.code())).collect();
-    Some(digest::of((digest::of_value(value), trace, declared.map(|it| it.type_code), rules)))
+    let declaration = declared.map(|it| {
+        let default = it.default.as_ref().map(|default| digest::of_value(&default.value));
+        (it.type_code, it.is_nullable, it.marks, default)
+    });
+    let causes = trace.iter().flat_map(|it| &it.causes).map(|cause| &cause.address);
+    let trace = (trace.as_ref().map(|it| it.identity), Vec::from_iter(causes));
+    Some(digest::of((digest::of_value(value), trace, declaration, rules)))
 }
 
 fn names_of(target: Option<Target<'_>>) -> Vec<Name> {

@@ -233,6 +233,9 @@ fn one_module_shows_the_versions_of_its_providers() {
     has(&text, r#""5.1.0" → "6.0.0""#);
     has(&text, "1 → 2");
     site.diff_after(0, "sed -i s/h1:a/h1:b/ .terraform.lock.hcl");
+    let edit = "sed -i s/5.1/6.0/ .terraform.lock.hcl; sed -i s/1/2/ main.tf";
+    let text = site.expect(4, &format!("git checkout -q .; {edit}; strata diff --key output.a"));
+    assert!(text.contains("1 → 2") && !text.contains("6.0.0"), "{text}");
 }
 
 #[test]

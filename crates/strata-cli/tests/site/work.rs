@@ -376,3 +376,56 @@ fn slow_large_files_are_read_or_refused() {
     scratch.says(0, "strata lookup x --hosts", "production:2");
     scratch.says(2, "strata merge ../large.toml", "more than 10000000 values");
 }
+
+/// Each resource gets a word of its own from a file, in another way.
+const READERS: &str = r#"put app/main.tf 'resource "a_bucket" "logs" {}' 'variable "name" { default = "each" }' \
+        'locals { text = file("${path.module}/local.txt") }' \
+        'resource "a_job" "local" { text = local.text }' \
+        'resource "a_job" "unknown" { text = templatefile("unknown.txt", { arn = a_bucket.logs.arn }) }' \
+        'resource "a_job" "twin" { text = templatefile("unknown.txt", { arn = a_bucket.logs.id }) }' \
+        'resource "a_job" "nested" { text = templatefile("outer.txt", {}) }' \
+        'resource "a_job" "listed" { text = join("", fileset("listed", "*")) }' \
+        'resource "a_job" "each" {' 'for_each = toset([var.name])' 'text = file("${each.key}.txt")' '}' \
+        'module "child" { source = "./child" }' 'resource "a_job" "child" { text = module.child.text }'
+    put app/child/main.tf 'output "text" { value = file("${path.module}/child.txt") }'
+    put app/unknown.txt 'one ${arn}'; put app/outer.txt '${file("nested.txt")}'; put app/listed/one ''
+    for name in local nested each child/child; do put app/$name.txt one; done
+    commit"#;
+
+#[test]
+fn a_changed_file_reaches_each_block_that_reads_it() {
+    let Some(scratch) = repository(READERS) else { return };
+    for (edit, wanted) in [
+        ("sed -i s/one/two/ app/local.txt", "local"),
+        ("sed -i s/one/two/ app/unknown.txt", "twin unknown"),
+        ("sed -i s/one/two/ app/nested.txt", "nested"),
+        ("mv app/listed/one app/listed/two", "listed"),
+        ("sed -i s/one/two/ app/each.txt", "each"),
+        ("sed -i s/one/two/ app/child/child.txt", "child"),
+    ] {
+        let text = scratch.expect(4, &format!("{edit}; commit; strata diff HEAD~ HEAD"));
+        let after_types = text.split("~ a_job.").skip(1);
+        let mut names: Vec<_> = after_types
+            .filter_map(|rest| rest.split(|c: char| !c.is_alphabetic()).next())
+            .collect();
+        names.sort_unstable();
+        assert_eq!(names.join(" "), wanted, "{edit}\n{text}");
+        assert!(text.contains("one") && text.contains("two"), "{edit}\n{text}");
+    }
+}
+
+#[test]
+fn a_stack_that_reads_no_change_is_not_evaluated_again_for_its_secrets() {
+    let evaluations_with = |stacks: usize| {
+        let scratch = repository(&format!(
+            r#"put shop/main.tf 'resource "a_job" "job" {{ text = file("../shared.txt") }}'; put shared.txt k7Qz2xWp4
+            for n in $(seq {stacks}); do
+                put app$n/main.tf 'resource "a_job" "job" {{ text = file("own.txt") }}'; put app$n/own.txt a
+            done
+            commit; put shared.txt m3Rt8yLq5"#
+        ))?;
+        Some(count(&scratch, "diff", "hosts evaluated"))
+    };
+    let (Some(few), Some(many)) = (evaluations_with(1), evaluations_with(6)) else { return };
+    assert_eq!(many - few, 5 * 2);
+}

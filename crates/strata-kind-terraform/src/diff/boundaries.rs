@@ -70,11 +70,10 @@ impl<'b> Boundaries<'b> {
     fn find(&self, side: DiffSide, stack: &StackDefinition) -> Option<StackBoundary> {
         let recipe = LoadRecipe::of_stack(stack, &self.checkouts[side]).ok()?;
         let open = recipe.stack.as_ref()?;
-        Some(StackBoundary {
-            boundary: recipe.load().ok()?.boundary(self.top, open.unit.as_ref()),
-            has_module: open.inputs.opaque.is_empty(),
-            has_unread_code: open.has_unread_code(),
-        })
+        let has_module = open.inputs.opaque.is_empty();
+        let has_unread_code = open.has_unread_code();
+        let boundary = recipe.load().ok()?.boundary(self.top);
+        Some(StackBoundary { boundary, has_module, has_unread_code })
     }
 
     fn lock(&self, side: DiffSide) -> MutexGuard<'_, KnownBoundaries> {

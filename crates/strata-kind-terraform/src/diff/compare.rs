@@ -209,6 +209,10 @@ impl StackComparer<'_> {
                 found.changes.push(Change::of_move(former, address, location));
             }
             let doubts = doubts_by_address.remove(address).unwrap_or_default();
+            if doubts.is_empty() && !is_on_one_side && old_plan.skipped.has(address) {
+                // The old item is a copy of the new one.
+                continue;
+            }
             let mut changes = self.compare_item(item, versions, &doubts);
             if let (Some(old_item), Some(_)) = (versions.old, versions.new) {
                 doubt_renamed_references(&mut changes, old_item, item, &moved_blocks);

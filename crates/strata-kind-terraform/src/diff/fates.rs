@@ -3,7 +3,6 @@
 //! That is their *fate*: Terraform destroys, forgets, moves or imports them. If Strata cannot tell, the change gets a
 //! doubt instead. In an address, `[*]` stands for instances that are known only after apply.
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use strata_diagnostics::SourceMap;
@@ -70,11 +69,10 @@ pub(super) fn refusals(
             destroyed_by_block.entry(block).or_default().push(edit.key.clone());
         }
     }
-    let module = LazyCell::new(|| new.module());
     let mut refusals = Vec::new();
     for (block, mut addresses) in destroyed_by_block {
         // A literal `true` protects all instances. An expression may have another value in each instance of a module.
-        let constant = module.as_ref().and_then(|module| module.prevents_destroy(&block));
+        let constant = new.module().and_then(|module| module.prevents_destroy(&block));
         let computed = |address: &str| new.plan.protected.get(without_own_key(address)).copied();
         addresses.retain(|address| constant.is_some() || computed(address).is_some());
         let Some((first, others)) = addresses.split_first() else { continue };

@@ -208,6 +208,9 @@ fn compare_sketches(sides: &OldAndNew<EvaluatedSide>, comparer: &StackComparer<'
             }
             let Some(part) = item.part_around(steps) else { continue };
             compared_paths.push(part.steps);
+            if part.values.old == part.values.new {
+                continue;
+            }
             let is_certain = item.differs_in_known_text(&part);
             if part.is_secret && !is_certain {
                 continue;
@@ -296,7 +299,15 @@ fn names_of_causes(item: &Item, outer: &[Step]) -> Option<Vec<Vec<String>>> {
 
 /// Spells all steps of an address alike: `web["a"].id` becomes `web.a.id`.
 fn with_dots(address: &str) -> String {
-    address.replace('[', ".").replace([']', '"'], "")
+    let mut dotted = String::with_capacity(address.len());
+    for character in address.chars() {
+        match character {
+            '[' => dotted.push('.'),
+            ']' | '"' => {}
+            _ => dotted.push(character),
+        }
+    }
+    dotted
 }
 
 /// Sketches the arguments of the added items whose placeholders say little.

@@ -2,7 +2,7 @@
 
 use strata_diagnostics::SourceMap;
 use strata_files::{Contents, DiffSide, Files, OldAndNew, path};
-use strata_repository::Sides;
+use strata_repository::{DiffRequest, Sides};
 use strata_site::State;
 use strata_site::diff::{Change, Evidence};
 use strata_terraform::locked_versions;
@@ -11,10 +11,13 @@ use strata_value::Value;
 use super::paths::LOCK_FILE;
 use super::verdicts::FileVerdicts;
 
+const KEY: &str = "locked_providers";
+
 /// Compares the lock file of a root module if it has changed, and marks the file as compared.
 pub(crate) fn compare(
     directories: OldAndNew<&str>,
     revisions: &Sides,
+    request: &DiffRequest<'_>,
     sources: &SourceMap,
     verdicts: &mut FileVerdicts,
 ) -> Vec<Change> {
@@ -32,7 +35,10 @@ pub(crate) fn compare(
             verdict.result = Ok(Evidence::Compared);
         }
     }
-    Change::between("locked_providers", OldAndNew { old, new }, OldAndNew::same(sources))
+    if !request.wants(KEY) {
+        return Vec::new();
+    }
+    Change::between(KEY, OldAndNew { old, new }, OldAndNew::same(sources))
 }
 
 /// Reads the version of each provider. A missing lock file counts as empty, and an invalid one gives `None`.

@@ -5,7 +5,7 @@
 //!
 //! For all stacks of a repository, `revisions` leads through the steps, and names the file for each. For one stack:
 //!
-//! * `plan` evaluates one state, and `side` evaluates two so that they can be compared.
+//! * `plan` evaluates one state, and `side` evaluates two so that they can be compared. `lending` lets those share work.
 //! * `compare` finds the differences. `any_workspace`, `block_settings`, `fates` and `illustrate` refine them, and `lock` adds the providers.
 //! * `account` decides whether the differences cover each changed file, and `verdicts` holds its answers.
 //! * `hiding` removes the secrets.
@@ -30,6 +30,7 @@ mod illustrate;
 pub(crate) mod join;
 mod known_keys;
 mod known_text;
+mod lending;
 pub(crate) mod lock;
 mod moved;
 mod outcome;

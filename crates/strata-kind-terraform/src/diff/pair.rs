@@ -119,8 +119,12 @@ impl StackPair<'_> {
             self.add_other_environments(&mut outcome, &sides);
             self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
         }
-        if sides.new.lacks_blocks {
-            // Only the blocks show which inputs are used as secrets. So if there is anything to show, compare again with the blocks.
+        outcome.reads_no_change = exists.old
+            && self.stacks.old == self.stacks.new
+            && outcome.secrets.is_none()
+            && outcome.verdicts.files.iter().all(|file| !file.is_loaded && !file.is_looked_at);
+        if sides.new.plan.is_partial {
+            // Only a whole plan shows which inputs are used as secrets. So if there is anything to show, compare again.
             if outcome.needs_plan() || hiding::may_show_secret(&outcome.changes) {
                 return self.compare(Way::Any);
             }
@@ -326,11 +330,17 @@ impl StackPair<'_> {
     }
 
     fn compare_lock_files(&self, verdicts: &mut FileVerdicts) -> Vec<Change> {
-        let DiffContext { site, revisions, sources, .. } = self.context;
+        let DiffContext { site, revisions, request, sources, .. } = self.context;
         let Some(stack) = self.stacks.new else { return Vec::new() };
         let directories =
             self.stacks.map(|own| site.repository.locate(&own.unwrap_or(stack).directory));
-        lock::compare(directories.as_ref().map(String::as_str), revisions, sources, verdicts)
+        lock::compare(
+            directories.as_ref().map(String::as_str),
+            revisions,
+            request,
+            sources,
+            verdicts,
+        )
     }
 }
 

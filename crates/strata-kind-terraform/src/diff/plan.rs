@@ -1,7 +1,7 @@
 //! Evaluates one state of a stack, and records the files that this takes.
 //!
 //! A [`LoadRecipe`] says where the code and the variables are. Loading it gives a [`LoadedModule`], and evaluating
-//! that gives a [`Plan`]. A comparison keeps the recipe, because it evaluates a side again with other options.
+//! that gives a [`Plan`]. A comparison keeps the module, because it evaluates a side again for other purposes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -14,8 +14,8 @@ use strata_repository::real;
 use strata_terraform::boundary::Boundary;
 use strata_terraform::stacks::{Checkout, OpenStack, StackDefinition};
 use strata_terraform::{
-    Footprint, Host, Inputs, InstalledModule, Item, Module, Moves, RemoteCall, Review, has_module,
-    is_ignored_and_absent,
+    Footprint, Host, Inputs, InstalledModule, Item, Mention, Module, Moves, Purpose, RemoteCall,
+    Review, Unreached, has_module, is_ignored_and_absent,
 };
 use strata_value::Value;
 
@@ -58,8 +58,6 @@ pub(crate) struct Plan {
     pub protected: BTreeMap<String, Span>,
     /// The files and directories that functions have looked at.
     pub looked_at: BTreeSet<PathBuf>,
-    /// The same, without those that only Terragrunt has looked at.
-    pub read_by_modules: BTreeSet<PathBuf>,
     /// The calls of modules from git or a registry.
     pub remote_calls: Vec<RemoteCall>,
     /// The files and variables that Terragrunt has read, if the stack is one of its units.
@@ -68,6 +66,10 @@ pub(crate) struct Plan {
     pub has_unread_code: bool,
     /// Whether a variable file is encrypted together with its keys.
     pub has_encrypted_names: bool,
+    /// The blocks and values that were not evaluated. It may have their items from the other side.
+    pub skipped: Unreached,
+    /// Whether both sides lack what is skipped, because no difference can reach a block.
+    pub is_partial: bool,
 }
 
 impl Plan {
@@ -85,6 +87,7 @@ impl Plan {
 
 /// A module that is ready to be evaluated.
 pub(crate) struct LoadedModule {
+    pub recipe: Arc<LoadRecipe>,
     pub module: Module,
     host: Arc<PlanHost>,
     functions: Arc<Functions>,
@@ -132,7 +135,6 @@ impl LoadRecipe {
         let stack = reopen(stack)?;
         let mut inputs = stack.inputs.clone();
         inputs.installed.clone_from(&self.inputs.installed);
-        inputs.purpose = self.inputs.purpose;
         Ok(Self {
             directory: stack.directory.clone(),
             machine: Arc::clone(&stack.host),
@@ -143,47 +145,12 @@ impl LoadRecipe {
     }
 
     /// Lists the calls of modules from git or a registry. There are none if the stack does not load.
-    pub(crate) fn remote_calls(&self) -> Vec<RemoteCall> {
+    pub(crate) fn remote_calls(self) -> Vec<RemoteCall> {
         let Ok(loaded) = self.load() else { return Vec::new() };
         loaded.module.remote_calls().to_vec()
     }
 
-    /// Lists the [places](RemoteCall::place) of the modules that the stack cannot enter.
-    pub(super) fn unread_modules(&self) -> BTreeSet<String> {
-        let mut places = BTreeSet::new();
-        for call in self.remote_calls() {
-            if call.read.is_none() {
-                places.insert(call.place);
-            }
-        }
-        places.extend(self.inputs.opaque.iter().cloned());
-        if let Some(stack) = &self.stack {
-            places.extend(stack.unknown_code.iter().cloned());
-        }
-        places
-    }
-
-    /// Loads and evaluates the stack. The blocks in `inputs.skipped` get their items from the plan `lender`.
-    pub(super) fn plan(&self, lender: Option<&Plan>) -> Result<Plan, Diagnostics> {
-        let mut plan = self.load()?.into_plan();
-        if let Some(stack) = &self.stack {
-            plan.has_unread_code = stack.has_unread_code();
-            plan.unit.clone_from(&stack.unit);
-        }
-        if let Some(unit) = &plan.unit {
-            plan.directories.insert(unit.directory.clone().into());
-            let template = unit.generation.as_ref().and_then(|found| found.template.as_ref());
-            plan.directories.extend(template.map(PathBuf::from));
-            plan.loaded.extend(unit.loaded.iter().map(PathBuf::from));
-            plan.looked_at.extend(unit.looked_at.difference(&unit.loaded).map(PathBuf::from));
-        }
-        if let Some(lender) = lender {
-            plan.items.extend(self.inputs.skipped.items_in(&lender.items));
-        }
-        Ok(plan)
-    }
-
-    pub(crate) fn load(&self) -> Result<LoadedModule, Diagnostics> {
+    pub(crate) fn load(self) -> Result<LoadedModule, Diagnostics> {
         let host = Arc::new(PlanHost {
             machine: Arc::clone(&self.machine),
             revision: self.revision.clone(),
@@ -197,32 +164,67 @@ impl LoadRecipe {
         if !is_unit && !has_module(host.files(), directory) {
             return Err(no_module(directory));
         }
-        Work::Evaluation.add();
         let module = Module::load(&*host, directory, &self.inputs, &self.sources)?;
         let _ = host.module_directories.set(module.directories());
         let functions =
             strata_terraform::functions(host.clone(), directory, Arc::clone(&self.sources));
-        Ok(LoadedModule { module, host, functions })
+        Ok(LoadedModule { recipe: Arc::new(self), module, host, functions })
     }
 
     /// Lists the modules that `terraform init` has installed, and that the stack's calls would enter.
     pub(super) fn installed_modules(&self) -> Vec<InstalledModule> {
-        let mut trial = self.clone();
         let files = self.revision.as_deref().unwrap_or_else(|| self.machine.files());
-        trial.inputs.installed = InstalledModule::list(files, &self.directory);
-        if trial.inputs.installed.is_empty() {
-            return Vec::new();
+        let mut modules = InstalledModule::list(files, &self.directory);
+        if modules.is_empty() {
+            return modules;
         }
+        let mut trial = self.clone();
+        trial.inputs.installed.clone_from(&modules);
         let Ok(loaded) = trial.load() else { return Vec::new() };
         let entered = loaded.module.directories();
-        let mut modules = trial.inputs.installed;
         modules.retain(|module| entered.contains(&path::join(&self.directory, &module.directory)));
         modules
     }
 }
 
 impl LoadedModule {
+    /// See [`Module::restarted`].
+    pub(super) fn restarted(&self, purpose: Purpose, skipped: Unreached) -> Self {
+        Self {
+            recipe: Arc::clone(&self.recipe),
+            module: self.module.restarted(purpose, skipped),
+            host: Arc::clone(&self.host),
+            functions: Arc::clone(&self.functions),
+        }
+    }
+
+    /// Lists the [places](RemoteCall::place) of the modules that the stack cannot enter.
+    pub(super) fn unread_modules(&self) -> BTreeSet<String> {
+        let mut places = self.recipe.inputs.opaque.clone();
+        for call in self.module.remote_calls() {
+            if call.read.is_none() {
+                places.insert(call.place.clone());
+            }
+        }
+        if let Some(stack) = &self.recipe.stack {
+            places.extend(stack.unknown_code.iter().cloned());
+        }
+        places
+    }
+
+    /// Lists the paths that functions have looked at so far. Each is absolute, as written and with its links resolved.
+    pub(super) fn looked_at(&self) -> Vec<BTreeSet<PathBuf>> {
+        let paths = self.host.looked_at.lock().unwrap_or_else(PoisonError::into_inner);
+        paths.iter().map(|written| self.host.absolute([written])).collect()
+    }
+
+    /// See [`Module::file_readers`].
+    pub(super) fn file_readers(&mut self) -> Vec<(String, Mention)> {
+        self.module.file_readers(&scope_with(&self.functions))
+    }
+
     pub(crate) fn items(&mut self) -> Vec<Item> {
+        Work::Evaluation.add();
         self.module.items(&scope_with(&self.functions))
     }
 
@@ -232,20 +234,21 @@ impl LoadedModule {
     }
 
     /// See [`Module::boundary`].
-    pub(super) fn boundary(&mut self, top: &str, unit: Option<&Footprint>) -> Boundary {
+    pub(super) fn boundary(&mut self, top: &str) -> Boundary {
+        let unit = self.recipe.stack.as_ref().and_then(|stack| stack.unit.as_ref());
         self.module.boundary(&scope_with(&self.functions), top, unit)
     }
 
-    fn into_plan(mut self) -> Plan {
+    /// Evaluates the stack for a comparison, without the `skipped` blocks and values.
+    pub(super) fn plan(&mut self, skipped: Unreached) -> Plan {
+        self.module = self.module.restarted(Purpose::Comparison, skipped.clone());
         let items = self.items();
         let moves = self.module.moves();
         let scope = scope_with(&self.functions);
         let protected = self.module.computed_protections(&scope);
         let review = self.module.review(&scope);
         let directories = self.module.directories();
-        let looked_at = self.host.looked_at.lock().unwrap_or_else(PoisonError::into_inner);
-        let looked_at = self.host.absolute(&*looked_at);
-        Plan {
+        let mut plan = Plan {
             items,
             review,
             moves,
@@ -254,13 +257,24 @@ impl LoadedModule {
             root_directory: self.host.absolute(directories.first()),
             directories: self.host.absolute(&directories),
             loaded: self.host.absolute(&self.module.files()),
-            read_by_modules: looked_at.clone(),
-            looked_at,
+            looked_at: self.looked_at().into_iter().flatten().collect(),
             remote_calls: self.module.remote_calls().to_vec(),
-            unit: None,
-            has_unread_code: false,
             has_encrypted_names: self.module.has_encrypted_names(),
+            skipped,
+            ..Plan::default()
+        };
+        if let Some(stack) = &self.recipe.stack {
+            plan.has_unread_code = stack.has_unread_code();
+            plan.unit.clone_from(&stack.unit);
         }
+        if let Some(unit) = &plan.unit {
+            plan.directories.insert(unit.directory.clone().into());
+            let template = unit.generation.as_ref().and_then(|found| found.template.as_ref());
+            plan.directories.extend(template.map(PathBuf::from));
+            plan.loaded.extend(unit.loaded.iter().map(PathBuf::from));
+            plan.looked_at.extend(unit.looked_at.difference(&unit.loaded).map(PathBuf::from));
+        }
+        plan
     }
 }
 

@@ -1,35 +1,25 @@
 //! Evaluates the two sides of a comparison of one stack, so that their results can be compared.
 //!
-//! The sides are not independent:
-//!
-//! * Both enter only the installed or fetched modules that both have. Otherwise, all of a module would seem to come or go.
-//! * The new side is evaluated first. To save time, the old side borrows from it the items of the blocks that no
-//!   difference can reach. If that holds for every block, neither side evaluates any.
-//!
-//! Each step of the evaluation adds one concern, and calls the next:
-//!
-//! 1. `evaluate_both` and `evaluate_reached` start the trail, and `of_recipes` gives both recipes the same options.
-//! 2. `of_comparable_recipes` decides which modules and blocks to skip, and whether the old side may borrow.
-//! 3. For one side, `evaluate_without` leaves out those modules, and `evaluate` makes the plans.
+//! Each side is loaded once. Both enter only the installed or fetched modules that both have. Otherwise, all of a
+//! module would seem to come or go. `lending` then makes their plans.
 //!
 //! A *trail* follows secrets through an evaluation, and records each line of a result that has one. `hiding` uses it.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 use std::sync::OnceLock;
 
 use strata_diagnostics::Diagnostics;
 use strata_eval::secrets::follow;
-use strata_files::OldAndNew;
+use strata_files::{DiffSide, OldAndNew};
 use strata_repository::{Settings, Sides};
 use strata_site::secrets::trail_of;
 use strata_terraform::stacks::OpenStack;
-use strata_terraform::{Footprint, Item, Purpose, Unreached};
+use strata_terraform::{Footprint, Item, Module, Purpose, Unreached};
 use strata_value::{SecretLine, SecretTrail, Value};
 
 use super::changed::Way;
-use super::paths::aliases;
-use super::plan::{LoadRecipe, Plan};
+use super::lending::plan_both;
+use super::plan::{LoadRecipe, LoadedModule, Plan};
 
 /// The recipe for one side, or the errors from making it. It is `None` if that side lacks the stack.
 pub(super) type SideRecipe = Option<Result<LoadRecipe, Diagnostics>>;
@@ -45,9 +35,7 @@ pub(crate) struct EvaluatedSide {
     ///
     /// They are listed only if a module is left out because one of the sides cannot enter it.
     pub secret_variables: BTreeSet<String>,
-    /// Whether its blocks are left out, because no difference can reach one.
-    pub lacks_blocks: bool,
-    recipe: Option<LoadRecipe>,
+    loaded: Option<LoadedModule>,
     /// Follows the guessed secrets of both sides.
     trail: Option<SecretTrail>,
     /// The [sketch](Self::sketch), once a comparison has needed it.
@@ -74,7 +62,7 @@ impl EvaluatedSide {
         Self::evaluate_reached(recipes, revisions, settings, Way::Any)
     }
 
-    /// Like [`Self::evaluate_both`], but with [`Way::Inputs`] the sides may [lack their blocks](Self::lacks_blocks).
+    /// Like [`Self::evaluate_both`], but with [`Way::Inputs`] the plans may be [partial](Plan::is_partial).
     pub(super) fn evaluate_reached(
         recipes: impl FnOnce() -> OldAndNew<SideRecipe>,
         revisions: Option<&Sides>,
@@ -104,7 +92,6 @@ impl EvaluatedSide {
         for recipe in [&mut recipes.old, &mut recipes.new] {
             let Some(Ok(recipe)) = recipe else { continue };
             recipe.inputs.installed.clone_from(&installed_in_both);
-            recipe.inputs.purpose = Purpose::Comparison;
             recipe.absent_submodules =
                 revisions.map_or_default(|sides| sides.changes.absent.clone());
         }
@@ -117,33 +104,63 @@ impl EvaluatedSide {
         revisions: Option<&Sides>,
         way: Way,
     ) -> OldAndNew<Result<Self, Diagnostics>> {
-        let opaque = modules_to_leave_out(&recipes);
-        if way == Way::Inputs
-            && opaque.is_none()
-            && let Some(sides) = Self::without_blocks(&recipes)
-        {
-            return sides;
+        let modules = recipes.map(|recipe| recipe.map(|recipe| recipe?.load()).transpose());
+        let opaque = modules_to_leave_out(&modules);
+        let way = if opaque.is_some() { Way::Any } else { way };
+        let mut sides = modules.map(|module| Self::of_module(module?, opaque.as_ref()));
+
+        let modules = sides.as_mut().map(|side| side.as_mut().ok()?.loaded.as_mut());
+        let plans = plan_both(modules, revisions, way);
+        let has_open_workspace = plans.iter().any(|plan| plan.review.has_open_workspace);
+        let way = if plans.new.is_partial { Way::Inputs } else { Way::Any };
+        for (side, plan) in sides.as_mut().into_iter().zip(plans) {
+            if let Ok(side) = side {
+                side.plan = plan;
+            }
         }
-        let new = Self::evaluate_without(recipes.new, opaque.as_ref(), None);
-        let lender = new.as_ref().ok().filter(|new| new.may_lend_items(revisions));
-        let old = Self::evaluate_without(recipes.old, opaque.as_ref(), lender);
-        OldAndNew { old, new }
+        if has_open_workspace {
+            Self::add_any_workspace(&mut sides, revisions, way);
+        }
+        sides
     }
 
-    /// Evaluates only the variables, the locals and the outputs. Returns `None` if a difference can reach a block.
-    fn without_blocks(
-        recipes: &OldAndNew<SideRecipe>,
-    ) -> Option<OldAndNew<Result<Self, Diagnostics>>> {
-        let OldAndNew { old: Some(Ok(old)), new: Some(Ok(new)) } = recipes else { return None };
-        let unreached = new.load().ok()?.module.unreached_since(&old.load().ok()?.module);
-        if !unreached.has_all_blocks() {
-            return None;
+    /// Returns a side that has no plan yet, and that does not enter the `opaque` modules.
+    fn of_module(
+        module: Option<LoadedModule>,
+        opaque: Option<&BTreeSet<String>>,
+    ) -> Result<Self, Diagnostics> {
+        let (Some(whole), Some(opaque)) = (&module, opaque) else {
+            return Ok(Self { loaded: module, ..Self::default() });
+        };
+        // Only the code of a module says which of its arguments are secrets, so ask before leaving it out.
+        let secret_variables = whole.module.secret_variables().into_iter().flatten().collect();
+        let mut recipe = whole.recipe.reopened(|stack| stack.without_modules(opaque.clone()))?;
+        recipe.inputs.opaque.clone_from(opaque);
+        Ok(Self { loaded: Some(recipe.load()?), secret_variables, ..Self::default() })
+    }
+
+    /// Plans both sides again, with an unknown workspace.
+    fn add_any_workspace(
+        sides: &mut OldAndNew<Result<Self, Diagnostics>>,
+        revisions: Option<&Sides>,
+        way: Way,
+    ) {
+        let mut modules = OldAndNew::default();
+        for side in DiffSide::BOTH {
+            let Ok(Self { loaded: Some(loaded), .. }) = &sides[side] else { continue };
+            let mut recipe = LoadRecipe::clone(&loaded.recipe);
+            recipe.inputs.is_any_workspace = true;
+            match recipe.load() {
+                Ok(module) => modules[side] = Some(module),
+                Err(errors) => sides[side] = Err(errors),
+            }
         }
-        Some(OldAndNew { old, new }.map(|recipe| {
-            let mut recipe = recipe.clone();
-            recipe.inputs.skipped = unreached.clone();
-            Ok(Self { lacks_blocks: true, ..Self::evaluate(recipe, None)? })
-        }))
+        let plans = plan_both(modules.as_mut().map(Option::as_mut), revisions, way);
+        for (side, plan) in sides.as_mut().into_iter().zip(plans) {
+            if let Ok(side @ Self { loaded: Some(_), .. }) = side {
+                side.in_any_workspace = Some(plan);
+            }
+        }
     }
 
     /// Evaluates both sides again without the defaults of `get_env`. Returns `None` if they took no default.
@@ -156,76 +173,9 @@ impl EvaluatedSide {
         }
         let recipes = sides
             .as_ref()
-            .map(|side| Some(side.recipe.as_ref()?.reopened(OpenStack::in_any_environment)));
-        let way = if sides.new.lacks_blocks { Way::Inputs } else { Way::Any };
+            .map(|side| Some(side.loaded.as_ref()?.recipe.reopened(OpenStack::in_any_environment)));
+        let way = if sides.new.plan.is_partial { Way::Inputs } else { Way::Any };
         Some(Self::of_comparable_recipes(recipes, Some(revisions), way))
-    }
-
-    /// Evaluates one side without entering the `opaque` modules.
-    fn evaluate_without(
-        recipe: SideRecipe,
-        opaque: Option<&BTreeSet<String>>,
-        lender: Option<&Self>,
-    ) -> Result<Self, Diagnostics> {
-        let Some(recipe) = recipe.transpose()? else { return Ok(Self::default()) };
-        let Some(opaque) = opaque else { return Self::evaluate(recipe, lender) };
-        // Only the code of a module says which of its arguments are secrets, so ask before leaving it out.
-        let secrets_by_module = recipe.load()?.module.secret_variables();
-        let mut recipe = recipe.reopened(|stack| stack.without_modules(opaque.clone()))?;
-        recipe.inputs.opaque.clone_from(opaque);
-        let mut side = Self::evaluate(recipe, lender)?;
-        side.secret_variables = secrets_by_module.into_iter().flatten().collect();
-        Ok(side)
-    }
-
-    /// Evaluates one side. If there is a `lender`, it provides the blocks that no difference between the two can reach.
-    fn evaluate(mut recipe: LoadRecipe, lender: Option<&Self>) -> Result<Self, Diagnostics> {
-        if let Some(Self { recipe: Some(lender_recipe), .. }) = lender {
-            let newer = lender_recipe.load()?;
-            recipe.inputs.skipped = newer.module.unreached_since(&recipe.load()?.module);
-        }
-        let plan = recipe.plan(lender.map(|lender| &lender.plan))?;
-
-        let lender_uses_workspace = lender.is_some_and(|side| side.in_any_workspace.is_some());
-        let mut in_any_workspace = None;
-        if plan.review.has_open_workspace || lender_uses_workspace {
-            recipe.inputs.is_any_workspace = true;
-            in_any_workspace = Some(recipe.plan(lender.map(Self::plan_for_any_workspace))?);
-            recipe.inputs.is_any_workspace = false;
-        }
-        Ok(Self { plan, in_any_workspace, recipe: Some(recipe), ..Self::default() })
-    }
-
-    /// Whether the old side may borrow items from this new side.
-    fn may_lend_items(&self, revisions: Option<&Sides>) -> bool {
-        // The limit on instances counts all blocks together. So past it, even the item of an unchanged block may differ on the old side.
-        for item in self.plans().flat_map(|plan| &plan.items) {
-            if let Err(errors) = &item.value
-                && errors.iter().any(|error| error.code == "module-limit")
-            {
-                return false;
-            }
-        }
-        revisions.is_none_or(|revisions| !self.may_read_changed_file(revisions))
-    }
-
-    /// Whether the functions of this new side may get other results from the files of the old revision.
-    fn may_read_changed_file(&self, revisions: &Sides) -> bool {
-        let old_files = revisions.files().old;
-        for path in &revisions.changes.changed {
-            for alias in aliases(Path::new(path), &revisions.changes) {
-                // The new side has the file if it loaded it, which may be through the link `alias`. `path` is the file itself.
-                let is_on_both_sides = self.plan.loaded.contains(&alias) && old_files.exists(path);
-                for looked_at in self.plans().flat_map(|plan| &plan.read_by_modules) {
-                    // A function that lists a directory sees a file come or go. Assume that this one does, unless both sides have it.
-                    let may_change_listing = !is_on_both_sides && alias.starts_with(looked_at);
-                    if may_change_listing || looked_at.starts_with(&alias) {
-                        return true;
-                    }
-                }
-            }
-        }
-        false
     }
 
     /// Yields the plan, and then the plan for an unknown workspace if there is one.
@@ -263,19 +213,15 @@ impl EvaluatedSide {
 
     /// Evaluates all items again, so that `trail` records the lines that are computed from its secrets. See `has_input_on`.
     pub(super) fn evaluate_again(&self, trail: &SecretTrail) {
-        let Some(mut recipe) = self.recipe.clone() else { return };
-        recipe.inputs.skipped = Unreached::default();
-        if let Ok(mut loaded) = recipe.load() {
-            follow(trail, || loaded.items());
-        }
+        let Some(loaded) = &self.loaded else { return };
+        follow(trail, || loaded.restarted(Purpose::Comparison, Unreached::default()).items());
     }
 
     /// Evaluates the items again, with stand-ins for the unknown values. Later calls reuse the result.
     pub(super) fn sketch(&self) -> &[Item] {
         let sketch = self.sketched.get_or_init(|| {
-            let Some(mut recipe) = self.recipe.clone() else { return Sketch::default() };
-            recipe.inputs.purpose = Purpose::Sketch;
-            let Ok(mut loaded) = recipe.load() else { return Sketch::default() };
+            let Some(loaded) = &self.loaded else { return Sketch::default() };
+            let mut loaded = loaded.restarted(Purpose::Sketch, self.plan.skipped.clone());
             let items = match &self.trail {
                 Some(trail) => follow(trail, || loaded.items()),
                 None => loaded.items(),
@@ -289,22 +235,18 @@ impl EvaluatedSide {
         &sketch.items
     }
 
-    /// Loads the module again, without evaluating it.
-    pub(super) fn module(&self) -> Option<strata_terraform::Module> {
-        Some(self.recipe.as_ref()?.load().ok()?.module)
+    pub(super) fn module(&self) -> Option<&Module> {
+        Some(&self.loaded.as_ref()?.module)
     }
 }
 
 /// Lists the modules that either side cannot enter. Returns `None` if the sides already agree on them.
-fn modules_to_leave_out(recipes: &OldAndNew<SideRecipe>) -> Option<BTreeSet<String>> {
-    let unread = recipes.as_ref().map(|recipe| match recipe {
-        Some(Ok(recipe)) => Some(recipe.unread_modules()),
-        _ => None,
-    });
-    match unread {
-        OldAndNew { old: Some(old), new: Some(new) } if old != new => Some(&old | &new),
-        _ => None,
-    }
+fn modules_to_leave_out(
+    modules: &OldAndNew<Result<Option<LoadedModule>, Diagnostics>>,
+) -> Option<BTreeSet<String>> {
+    let OldAndNew { old: Ok(Some(old)), new: Ok(Some(new)) } = modules else { return None };
+    let unread = OldAndNew { old, new }.map(LoadedModule::unread_modules);
+    (unread.old != unread.new).then(|| &unread.old | &unread.new)
 }
 
 /// Yields the plans of both sides, for all workspaces.

@@ -44,12 +44,18 @@ impl Mention {
         if is_argument && self.is_written_absolute && !is_within(&self.pattern, top) {
             return false;
         }
-        let pattern = PathPattern::of_pieces(self.pattern.split(ANY));
         // A link or a submodule can be on the way.
-        if is_within(&self.pattern, file) || pattern.matches(file) {
+        if is_within(&self.pattern, file) {
             return true;
         }
-        is_argument && file.match_indices('/').any(|(at, _)| pattern.matches(&file[..at]))
+        // Most paths differ in their known start, and need no pattern.
+        let mut pieces = self.pattern.split(ANY).peekable();
+        if pieces.peek().is_some_and(|start| !file.starts_with(start)) {
+            return false;
+        }
+        let pattern = PathPattern::of_pieces(pieces);
+        let mut directories = file.match_indices('/').map(|(at, _)| &file[..at]);
+        pattern.matches(file) || is_argument && directories.any(|it| pattern.matches(it))
     }
 
     /// Whether no part of it is unknown.
@@ -79,10 +85,9 @@ impl Mention {
             _ => path::clean(&path::join(home, written)),
         };
         let known = pattern.trim_end_matches([ANY, '/', '.']);
-        let mut directories =
-            configuration.modules.iter().map(|it| path::join(home, &it.directory));
+        let mut directories = configuration.homes().iter();
         let is_vague = pattern.ends_with(ANY)
-            && (known.is_empty() || directories.any(|it| is_within(&it, known)));
+            && (known.is_empty() || directories.any(|it| is_within(it, known)));
         Self { kind, is_vague, pattern, is_written_absolute: path::is_absolute(written) }
     }
 }
@@ -124,7 +129,7 @@ pub(super) fn paths_in(kind: ArgumentKind, text: &str) -> Vec<String> {
     let words = with_words.split(is_separator).filter(|it| is_command || it.contains('/'));
     let mut paths = Vec::new();
     for part in words.chain([text]) {
-        let part = part.trim_prefix("file://").replace('*', &ANY.to_string());
+        let part = part.trim_prefix("file://").replace('*', ANY.encode_utf8(&mut [0]));
         // Most unknown strings are names and ids, so one must start like a path.
         let is_path = match part.split_once(ANY) {
             Some((start, _)) => start.contains('/'),

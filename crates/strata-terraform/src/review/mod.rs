@@ -30,6 +30,7 @@
 
 mod form;
 mod mentions;
+mod readers;
 mod spelling_set;
 mod spellings;
 mod walk;
@@ -62,7 +63,7 @@ pub struct Review {
     /// Whether the code uses `terraform.workspace`, and the user has not chosen one.
     pub has_open_workspace: bool,
     statements: HashMap<Address, Statement>,
-    /// The blocks that it has left to the review of a newer version.
+    /// The blocks and values that it has left to the review of a newer version.
     skipped: Unreached,
 }
 
@@ -139,11 +140,20 @@ impl Review {
     /// The plans are equal if there are none, the items are equal, and no [mentioned](Self::mentions) file differs.
     pub fn concerns(&self, new: &Self) -> Vec<Concern> {
         let absent = Statement::default();
-        let evidence = |review: &Self, it| review.statements.get(it).unwrap_or(&absent).evidence;
-        let of_new = new.statements.keys().filter(|it| !self.skipped.has(&it.block));
-        let addresses = self.statements.keys().chain(of_new);
-        let addresses: BTreeSet<_> =
-            addresses.filter(|it| evidence(self, *it) != evidence(new, *it)).collect();
+        let mut addresses = BTreeSet::new();
+        for (address, before) in &self.statements {
+            if before.evidence != new.statements.get(address).unwrap_or(&absent).evidence {
+                addresses.insert(address);
+            }
+        }
+        for (address, after) in &new.statements {
+            if after.evidence != absent.evidence
+                && !self.skipped.has(&address.block)
+                && !self.statements.contains_key(address)
+            {
+                addresses.insert(address);
+            }
+        }
         let mut concerns = Vec::new();
         for address in addresses {
             let before = self.statements.get(address).unwrap_or(&absent);

@@ -7,6 +7,8 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use strata_value::Key;
+
 use super::mentions::ArgumentKind;
 use super::spellings::ANY;
 
@@ -28,8 +30,16 @@ struct SharedPart {
     texts: BTreeSet<String>,
     /// The same texts, each followed by an unknown part.
     open_ended: OnceCell<Rc<Self>>,
-    /// The kinds of argument that have had it.
-    users: RefCell<Vec<ArgumentKind>>,
+    uses: RefCell<Vec<Use>>,
+}
+
+/// What a review looks for in the spellings of an argument. It need not look twice.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Use {
+    /// Paths, in this kind of argument.
+    Path(ArgumentKind),
+    /// Secrets, under this name.
+    Secret(Key),
 }
 
 impl Spellings {
@@ -50,20 +60,24 @@ impl Spellings {
         self.own.iter().chain(self.shared.values().flat_map(|part| &part.texts))
     }
 
-    /// Like [`Self::iter`], without the shared parts that it has listed before for this kind of argument.
-    pub(super) fn new_to(&self, kind: ArgumentKind) -> Vec<&String> {
+    /// Like [`Self::iter`], without the shared parts that it has listed before for this use.
+    pub(super) fn new_to(&self, wanted: Use) -> Vec<&String> {
         let mut texts = Vec::from_iter(&self.own);
         for part in self.shared.values() {
-            let mut users = part.users.borrow_mut();
-            if !users.contains(&kind) {
-                users.push(kind);
+            let mut uses = part.uses.borrow_mut();
+            if !uses.contains(&wanted) {
+                uses.push(wanted);
                 texts.extend(&part.texts);
             }
         }
         texts
     }
 
-    pub(super) fn add(&mut self, other: Self) {
+    pub(super) fn add(&mut self, mut other: Self) {
+        // Insert the smaller set into the larger one.
+        if other.own.len() + other.shared.len() > self.own.len() + self.shared.len() {
+            std::mem::swap(self, &mut other);
+        }
         self.own.extend(other.own);
         self.shared.extend(other.shared);
     }

@@ -11,13 +11,14 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_eval::Scope;
 use strata_files::{Files, Memory};
-use strata_terraform::{Host, Inputs, Item, Module, Review, functions};
+use strata_terraform::{Host, Inputs, Item, Module, Purpose, Review, Unreached, functions};
 
 /// A root module at `/repo/app`.
 struct Checkout {
     files: Memory,
     environment: Vec<(&'static str, &'static str)>,
     inputs: Inputs,
+    skipped: Unreached,
 }
 
 impl Checkout {
@@ -25,12 +26,18 @@ impl Checkout {
     fn new(text: &str) -> Self {
         let text = format!("main.tf\n{text}\n");
         let files = text.split("==> ").map(|it| it.split_once('\n').expect("a name and a text"));
-        Self { files: files.collect(), environment: Vec::new(), inputs: Inputs::default() }
+        Self {
+            files: files.collect(),
+            environment: Vec::new(),
+            inputs: Inputs::default(),
+            skipped: Unreached::default(),
+        }
     }
 
     fn load(self) -> Result<(Vec<Item>, Review), Diagnostics> {
         let sources = Arc::default();
-        let mut module = Module::load(&self, ".", &self.inputs, &sources)?;
+        let loaded = Module::load(&self, ".", &self.inputs, &sources)?;
+        let mut module = loaded.restarted(Purpose::Values, self.skipped.clone());
         let functions = functions(Arc::new(self), ".", sources);
         let scope = Scope::new().with_functions(&functions).keeping_marks();
         Ok((module.items(&scope), module.review(&scope)))

@@ -13,14 +13,14 @@ fn unreached([old, new]: &[String; 2]) -> Unreached {
         let checkout = Checkout::new(text);
         Module::load(&checkout, ".", &checkout.inputs, &sources).expect("a module")
     });
-    new.unreached_since(&old)
+    new.unreached_since(&old, &BTreeSet::new())
 }
 
 /// Describes all that a comparison sees, if the old side takes some blocks from the new one.
 fn comparison([old, new]: &[String; 2], skipped: &Unreached) -> BTreeSet<String> {
     let (new_items, new_review) = Checkout::new(new).load().expect("a module");
     let mut checkout = Checkout::new(old);
-    checkout.inputs.skipped = skipped.clone();
+    checkout.skipped = skipped.clone();
     let (mut items, review) = checkout.load().expect("a module");
     items.extend(skipped.items_in(&new_items));
     let describe = |it: &Item| format!("{} {:?}", it.address, it.with_placeholders().ok());
@@ -70,7 +70,8 @@ fn a_change_spreads_through_values_calls_and_instances() {
         let texts = sides(&words.iter().fold(edited, |text, it| text.replace(it, "1")));
         let skipped = unreached(&texts);
         let (items, _) = Checkout::new(&texts[1]).load().expect("a module");
-        let found: Vec<_> = skipped.items_in(&items).map(|it| it.address).collect();
+        let blocks = skipped.without_values();
+        let found: Vec<_> = blocks.items_in(&items).map(|it| it.address).collect();
         assert_eq!(found.join(" "), wanted, "{word}");
         assert_eq!(comparison(&texts, &skipped), comparison(&texts, &Unreached::default()));
     }

@@ -22,11 +22,11 @@ use crate::{EPHEMERAL, MentionKind, digest};
 
 pub(super) fn review(run: Run<'_, '_>) -> Review {
     let mut walk = Walk {
-        review: Review { skipped: run.configuration.skipped.clone(), ..Review::default() },
+        review: Review { skipped: run.state.skipped.clone(), ..Review::default() },
         run,
         spellings: Memo::default(),
         independent: HashSet::new(),
-        mentioned: HashSet::new(),
+        mentioned: HashMap::new(),
     };
     walk.module(&Position {
         address: Address::default(),
@@ -45,7 +45,7 @@ struct Walk<'c, 's> {
     /// The nodes that are known to need no resource.
     independent: HashSet<Node>,
     /// The paths as they are written. Each instance of a module repeats most of them.
-    mentioned: HashSet<(MentionKind, String)>,
+    mentioned: HashMap<MentionKind, HashSet<String>>,
 }
 
 /// One instance of a module, a block or a statement.
@@ -102,14 +102,21 @@ impl<'c> Walk<'c, '_> {
             statement.observe(block.code);
             statement.fail(&block.errors, !block.errors.is_empty());
         }
+        let frame = at.place.frame;
         for (name, variable) in &declared.variables {
-            self.variable(&at.member(&format!("var.{name}")), name, variable);
+            let address = format!("var.{name}");
+            if !self.run.state.skips(frame, &address) {
+                self.variable(&at.member(&address), name, variable);
+            }
         }
         for (name, expression) in &declared.locals {
-            self.expression(&at.member(&format!("local.{name}")), expression);
+            let address = format!("local.{name}");
+            if !self.run.state.skips(frame, &address) {
+                self.local(&at.member(&address), at.node(Kind::Local, name), expression);
+            }
         }
         for (name, block) in &declared.blocks().by_address {
-            if !self.run.configuration.skips(at.place.frame, name) {
+            if !self.run.state.skips(frame, name) {
                 self.block(&at.member(name), name, block);
             }
         }

@@ -13,9 +13,9 @@ use crate::links::{Link, part_of};
 use crate::origins::Origins;
 use crate::resolve::Target;
 use crate::review::mentions::{ArgumentKind, names_path, paths_in};
-use crate::review::spelling_set::Spellings;
+use crate::review::spelling_set::{Spellings, Use};
 use crate::review::spellings::{self, ANY, Speller};
-use crate::state::{Kind, Place};
+use crate::state::{Kind, Node, Place};
 use crate::{Expression, Mention, MentionKind, Source, digest, early};
 
 impl<'c> Walk<'c, '_> {
@@ -25,7 +25,17 @@ impl<'c> Walk<'c, '_> {
         at: &Position<'c>,
         expression: &Expression,
     ) -> Option<Value> {
-        self.record(at, expression, true)
+        let result = self.run.evaluate(&at.place, expression);
+        self.record(at, expression, result, true)
+    }
+
+    /// Records a local. If it has its value already, only a call of `sensitive` must run again, to report its secret.
+    pub(super) fn local(&mut self, at: &Position<'c>, node: Node, expression: &Expression) {
+        let result = match self.run.state.values.get(&node) {
+            Some(value) if !expression.may_call_sensitive() => Ok(value.clone()),
+            _ => self.run.evaluate(&at.place, expression),
+        };
+        self.record(at, expression, result, true);
     }
 
     /// Records a part such as `lifecycle`. Strata does not know which of its attributes are values, so no error is certain.
@@ -34,7 +44,13 @@ impl<'c> Walk<'c, '_> {
         for (name, expression) in &text.expressions {
             let at =
                 &Position { instance: digest::of((at.instance, expression.code())), ..at.clone() };
-            let value = self.record(at, expression, false).unwrap_or_else(Value::dynamic);
+            // A name such as `tags` in `ignore_changes` is no value, and its error needs no message.
+            let result = if self.run.view().resolves(&at.place, expression) {
+                self.run.evaluate(&at.place, expression)
+            } else {
+                Err(Diagnostics::new())
+            };
+            let value = self.record(at, expression, result, false).unwrap_or_else(Value::dynamic);
             self.observe_value(at, text.span, &value);
             let spellings = self.spell_unknown(at, expression, &value);
             if name.as_str() != Some("error_message") {
@@ -61,7 +77,7 @@ impl<'c> Walk<'c, '_> {
     pub(super) fn add_secret(&mut self, place: &Place<'c>, expression: &Expression) {
         let value = match self.run.evaluate(place, expression) {
             Ok(value) if value.unmark().0.is_known() => value,
-            _ => choices(&self.spell(place, expression)),
+            _ => choices(self.spell(place, expression).iter()),
         };
         self.review.secrets.push(value.marked(Marks::SENSITIVE));
     }
@@ -79,8 +95,8 @@ impl<'c> Walk<'c, '_> {
             || expression.references.iter().any(|it| at.place.switch_of(it.root).is_some());
         if value.unmark().0.is_known() {
             self.review.arguments.push((name, value));
-        } else if !is_of_element() && spellings.iter().any(|it| !it.contains(ANY)) {
-            self.review.arguments.push((name, choices(spellings)));
+        } else if !is_of_element() {
+            self.review.arguments.push((name, choices(spellings.new_to(Use::Secret(name)))));
         }
     }
 
@@ -119,7 +135,7 @@ impl<'c> Walk<'c, '_> {
         }
         let known = spellings::of_value(value);
         let kind = ArgumentKind::of(name);
-        for text in spellings.new_to(kind).into_iter().chain(known.iter()) {
+        for text in spellings.new_to(Use::Path(kind)).into_iter().chain(known.iter()) {
             for path in paths_in(kind, text) {
                 self.mention(MentionKind::Argument, &path);
             }
@@ -140,14 +156,9 @@ impl<'c> Walk<'c, '_> {
         &mut self,
         at: &Position<'c>,
         expression: &Expression,
+        result: Result<Value, Diagnostics>,
         is_value: bool,
     ) -> Option<Value> {
-        // A name such as `tags` in `ignore_changes` is no value, and its error needs no message.
-        let result = if is_value || self.run.view().resolves(&at.place, expression) {
-            self.run.evaluate(&at.place, expression)
-        } else {
-            Err(Diagnostics::new())
-        };
         let is_present = at.presence != Presence::Absent;
         let is_open = self.has_open_input(at, expression)
             || !result.as_ref().is_ok_and(|it| !(is_present && it.contains_unknown()));
@@ -291,14 +302,16 @@ impl<'c> Walk<'c, '_> {
     }
 
     fn mention(&mut self, kind: MentionKind, path: &str) {
-        if self.mentioned.insert((kind, path.to_owned())) {
+        let mentioned = self.mentioned.entry(kind).or_default();
+        if !mentioned.contains(path) {
+            mentioned.insert(path.to_owned());
             self.review.mentions.insert(Mention::new(kind, path, self.run.configuration));
         }
     }
 }
 
 /// Lists the whole strings that an unknown value can be, as those of `var.unset ? var.a : var.b`.
-fn choices(spellings: &Spellings) -> Value {
-    let whole = spellings.iter().filter(|it| !it.contains(ANY)).collect::<BTreeSet<_>>();
+fn choices<'s>(spellings: impl IntoIterator<Item = &'s String>) -> Value {
+    let whole = spellings.into_iter().filter(|it| !it.contains(ANY)).collect::<BTreeSet<_>>();
     Value::tuple(whole.into_iter().map(|it| Value::text(it)).collect::<Vec<_>>())
 }
