@@ -549,6 +549,8 @@ fn a_file_of_an_absent_submodule_is_unknown() {
     let text = site.diff_after(4, "sed -i s/1/2/ one/main.tf");
     has(&text, "+ x_vm.a[1]  boot: (known after apply)");
     has(&text, "submodules that are not checked out");
+    let text = site.diff_after(4, r#"echo 'resource "x_disk" "b" {}' >>one/main.tf"#);
+    assert!(!text.contains("checked out"), "{text}");
     has(&site.diff_after(4, "sed -i 's|tools/boot|boot|' one/main.tf"), "starts failing");
 }
 

@@ -30,7 +30,8 @@ use strata_files::{Changes, Files, OldAndNew};
 use strata_repository::Sides;
 use strata_site::diff::{Evidence, Gap};
 use strata_terraform::{
-    Footprint, Mention, MentionKind, assigned_names, declaring_files, has_module, is_same_code,
+    Footprint, Mention, MentionKind, Unreached, assigned_names, declaring_files, has_module,
+    is_same_code,
 };
 
 use super::gaps;
@@ -46,6 +47,8 @@ use super::verdicts::{FileVerdict, FileVerdicts, check_json_encoding};
 pub(crate) struct FileAccount<'a> {
     /// The plans of both sides.
     plans: Vec<&'a Plan>,
+    /// The blocks and values that no difference can reach.
+    unreached: &'a Unreached,
     /// The paths of the root module's directory.
     root_directories: BTreeSet<&'a Path>,
     /// The directories of the root module and its local modules.
@@ -107,6 +110,7 @@ impl<'a> FileAccount<'a> {
         }
         Self {
             plans,
+            unreached: &sides.old.plan.skipped,
             root_directories,
             module_directories,
             mentions,
@@ -153,15 +157,26 @@ impl<'a> FileAccount<'a> {
         verdicts
     }
 
-    /// Adds a gap for each absent submodule that a function has looked into.
+    /// Adds a gap for each absent submodule that a function has looked into, where the change may matter to it.
     ///
     /// Its files are unknown, so a difference may have more effects than it shows.
     fn add_absent_submodules(&self, verdicts: &mut FileVerdicts) {
-        for submodule in self.changes.absent.iter().map(Path::new) {
-            if self.plans.iter().any(|plan| has_path_at_or_below(&plan.looked_at, submodule)) {
-                verdicts.add_gap(Gap::SUBMODULE, self.name_from_top(submodule));
+        for submodule in &self.changes.absent {
+            if self.plans.iter().any(|plan| self.has_reached_reader(plan, submodule)) {
+                verdicts.add_gap(Gap::SUBMODULE, self.name_from_top(Path::new(submodule)));
             }
         }
+    }
+
+    fn has_reached_reader(&self, plan: &Plan, submodule: &str) -> bool {
+        if !has_path_at_or_below(&plan.looked_at, Path::new(submodule)) {
+            return false;
+        }
+        let readers = plan.review.readers_of(|it| it.covers(submodule, &self.changes.root));
+        // The review does not show who reads a file for Terragrunt, or through a link.
+        plan.unit.is_some()
+            || readers.is_empty()
+            || readers.iter().any(|reader| !self.unreached.has(&reader.address))
     }
 
     /// Adds a gap for each untracked file that the stack uses.
