@@ -213,3 +213,28 @@ fn hidden_variables_that_change_alike_share_a_line() {
     let text = site.diff_after(4, "sed -i s/old/new/ app/terraform.tfvars");
     has(&text, "~ var.{a, b, c, d}  (sensitive) changed");
 }
+
+#[test]
+fn hidden_attributes_that_change_alike_share_a_line() {
+    let Some(site) = repository(
+        r#"put app/main.tf 'resource "a_db" "main" {' a_password=\"old1\" b_password=\"old2\" c_password=\"old3\" d_password=\"old4\" '}'"#,
+    ) else {
+        return;
+    };
+    let text = site.diff_after(4, "sed -i s/old/new/ app/main.tf");
+    has(&text, "{a_password, b_password, c_password, d_password}");
+}
+
+#[test]
+fn data_for_a_missing_module_is_a_change_below_an_unknown_level_too() {
+    let Some(site) = repository(
+        r#"put hiera.yaml 'version: 5' 'hierarchy:' '  - {name: Vault, data_hash: vault_hiera_hash, uris: [kv]}' \
+            '  - {name: Host, path: "nodes/%{trusted.certname}.yaml"}'
+        put Puppetfile "mod 'puppet-systemd', '8.0.0'"; put manifests/site.pp 'include systemd'
+        put data/nodes/web1.yaml 'systemd::timeout: 30'; put data/nodes/web2.yaml 'rack: 1'"#,
+    ) else {
+        return;
+    };
+    let text = site.run("sed -i s/30/60/ data/nodes/web1.yaml; strata diff || true");
+    has(first_line(&text), "gets new data for `systemd`, which is not installed");
+}

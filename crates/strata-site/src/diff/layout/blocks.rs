@@ -12,7 +12,7 @@ use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{count, one_line};
 use strata_files::OldAndNew;
 
-use super::folding::{fold_alike, nest_in_modules};
+use super::folding::{fold_alike, gets_secret, nest_in_modules};
 use super::grouping::{count_by_type, group_by};
 use super::node::{ALWAYS_CUT, Detail, Node, NodeKind, Tree};
 use super::order::{put_keys_first, sort_and_rank};
@@ -148,7 +148,6 @@ impl TreeBuilder<'_> {
     fn change_nodes(&mut self, items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {
         let options = self.options;
         let mut nodes = Vec::new();
-        // Without their values, these lines only differ in their names.
         let mut hidden_variables = Vec::new();
         for (root_key, items) in group_by(items, |item| causing_key(&item.change.edit, options)) {
             let (resource_items, mut key_items): (Vec<_>, Vec<_>) =
@@ -375,7 +374,5 @@ fn list_assumptions(items: &[Item<'_>]) -> Option<Node> {
 /// Whether a whole variable of a stack gets a secret value.
 fn is_hidden_variable(item: &Item<'_>) -> bool {
     let edit = &item.change.edit;
-    edit.path == edit.key
-        && edit.key.starts_with("var.")
-        && edit.new.value().is_some_and(|value| !value.marks().is_empty())
+    edit.path == edit.key && edit.key.starts_with("var.") && gets_secret(item)
 }

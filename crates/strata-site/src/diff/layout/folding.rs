@@ -9,7 +9,7 @@ use super::node::{Node, NodeKind};
 use super::order::sort_and_rank;
 use super::subjects::MAX_REPEATED;
 use crate::diff::gaps::and_more;
-use crate::diff::outline::Weight;
+use crate::diff::outline::{Item, Weight};
 use crate::diff::subject::{type_of, within_module};
 
 /// The fewest resources to fold. Fewer keep a line each, with their own locations.
@@ -22,6 +22,16 @@ const MAX_NAMED: usize = 10;
 pub(super) fn fold_alike(resources: Vec<Node>, columns: usize) -> Vec<Node> {
     let folded_within_modules = fold_by(resources, module_and_type, columns);
     fold_by(folded_within_modules, name_within_module, columns)
+}
+
+/// Folds the attributes of one resource whose changes read the same.
+pub(super) fn fold_attributes(attributes: Vec<Node>, columns: usize) -> Vec<Node> {
+    fold_by(attributes, |_| String::new(), columns)
+}
+
+/// Whether the new value of a change is hidden as a whole. The lines of such changes differ only in their names.
+pub(super) fn gets_secret(item: &Item<'_>) -> bool {
+    item.change.edit.new.value().is_some_and(|value| !value.marks().is_empty())
 }
 
 /// Returns the key for folding within a module: the module, and the type if resources must agree in it.

@@ -8,7 +8,8 @@ use strata_diagnostics::{count, one_line};
 
 use super::headline::count_whole_hosts;
 use crate::diff::gaps::and_more;
-use crate::diff::{Certainty, Diff, Gap, Kind, Remainder, count_hosts};
+use crate::diff::{Certainty, Change, Diff, Gap, Kind, Remainder};
+use crate::model::HostId;
 
 /// The most characters of a name. A longer name loses its start.
 const MAX_NAME: usize = 60;
@@ -80,17 +81,29 @@ impl MissingModuleData {
     /// Finds the keys in a diff. It finds none if some hosts were not compiled.
     pub(super) fn of(diff: &Diff) -> Self {
         let mut modules = BTreeSet::new();
-        let mut groups = Vec::new();
+        let mut readers: BTreeSet<HostId> = BTreeSet::new();
+        if !diff.not_compiled.is_empty() {
+            return Self { modules, readers: 0 };
+        }
+        let missing_owner = |change: &Change| {
+            let (owner, _) = change.edit.key.split_once("::")?;
+            diff.missing_modules.get(owner).cloned()
+        };
         for group in &diff.groups {
-            let owners = group.changes.iter().filter_map(|change| change.edit.key.split_once("::"));
-            let missing: Vec<_> =
-                owners.filter_map(|(owner, _)| diff.missing_modules.get(owner)).cloned().collect();
-            if !missing.is_empty() && diff.not_compiled.is_empty() {
-                modules.extend(missing);
-                groups.push(group);
+            for module in group.changes.iter().filter_map(missing_owner) {
+                modules.insert(module);
+                readers.extend(&group.hosts);
             }
         }
-        Self { modules, readers: count_hosts(diff.hosts, groups.into_iter()) }
+        // Below a level such as Vault, the keys are shown as written. All readers count only if no other key is among them.
+        for remainder in diff.remainders.iter().filter(|remainder| !remainder.readers.is_empty()) {
+            let owners: Option<Vec<_>> = remainder.changes.iter().map(missing_owner).collect();
+            if let Some(owners) = owners.filter(|owners| !owners.is_empty()) {
+                modules.extend(owners);
+                readers.extend(&remainder.readers);
+            }
+        }
+        Self { modules, readers: readers.len() }
     }
 }
 
