@@ -157,7 +157,9 @@ impl Plays {
         let mut temporary = HashSet::new();
         let mut others = HashSet::new();
         for step in self.all.iter().flat_map(|play| &play.effects.steps) {
-            let names = if step.module == "tempfile" { &mut temporary } else { &mut others };
+            // After `run_once`, all hosts have the same path, and may read what another one has put there.
+            let is_own_path = step.module == "tempfile" && step.keywords.skip_reason.is_none();
+            let names = if is_own_path { &mut temporary } else { &mut others };
             names.extend(step.sets.iter().copied());
         }
         &temporary - &others

@@ -49,8 +49,9 @@ impl Stack<'_> {
             .entry_ref(&reason)
             .or_insert_with(|| (name.to_owned(), is_missing));
         let candidates = self.candidates(name);
-        let is_temporary =
-            Key::known(name).is_some_and(|it| self.project.temporary_names.contains(&it));
+        // Outside of a play, this is another host, which may have put any file there.
+        let is_temporary = self.play.is_some()
+            && Key::known(name).is_some_and(|it| self.project.temporary_names.contains(&it));
         let shape = match name {
             _ if is_temporary && candidates.is_empty() => TEMPORARY.to_owned(),
             "ansible_distribution" | "ansible_os_family" => SYSTEM.to_owned(),

@@ -365,4 +365,17 @@ fn a_temporary_file_is_no_file_of_the_repository() {
         let Some(site) = with_tasks(reached) else { return };
         assert!(plans(&site, edit).contains("web1"), "{reached}");
     }
+    // One host fills the file, and another one reads it.
+    for (keyword, source) in [("run_once: true", "stage"), ("become: false", "hostvars.db1.stage")]
+    {
+        let Some(site) = project(&format!(
+            r#"put files/a.conf old
+            put site.yml '- hosts: db:web' '  tasks:' '  - {{tempfile: {{}}, register: stage, delegate_to: localhost, {keyword}}}' \
+              '  - {{copy: {{src: a.conf, dest: "{{{{ stage.path }}}}"}}, delegate_to: localhost, when: inventory_hostname == "db1"}}' \
+              '  - copy: {{src: "{{{{ {source}.path }}}}", dest: /a}}'"#
+        )) else {
+            return;
+        };
+        assert!(plans(&site, edit).contains("web1"), "{source}");
+    }
 }

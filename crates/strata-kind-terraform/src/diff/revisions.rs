@@ -270,8 +270,7 @@ impl DiffContext<'_> {
 
     /// Hides in the changes of each stack the secrets of the other stacks, whether those are selected or not.
     ///
-    /// A changed value affects all stacks that have it, so only the secrets of the `affected` stacks matter,
-    /// unless their evaluation has read no changed file.
+    /// A changed value affects all stacks that have it, so only the secrets of the `affected` stacks matter.
     /// But a new stack also shows values that have not changed, and then the secrets of all stacks matter.
     fn hide_secrets_of_others(
         &self,
@@ -281,16 +280,15 @@ impl DiffContext<'_> {
         let mut showing = Vec::new();
         let mut known_secrets = Vec::new();
         for (paired, outcome) in self.all.iter().zip(outcomes) {
-            let has_change = affected.contains_key(paired.name) && !outcome.reads_no_change;
-            known_secrets.push((paired, has_change, outcome.secrets.take()));
+            known_secrets.push((paired, outcome.secrets.take()));
             if hiding::may_show_secret(&outcome.changes) {
                 showing.push((paired, outcome));
             }
         }
         let has_new_stack = showing.iter().any(|(paired, _)| paired.stacks.old.is_none());
-        let of_stacks = parallel::map_deep(&known_secrets, |(paired, has_change, known)| {
+        let of_stacks = parallel::map_deep(&known_secrets, |(paired, known)| {
             let is_another_showing = showing.iter().any(|(other, _)| other.name != paired.name);
-            if is_another_showing && (has_new_stack || *has_change) {
+            if is_another_showing && (has_new_stack || affected.contains_key(paired.name)) {
                 known.clone().unwrap_or_else(|| self.pair(paired).secrets())
             } else {
                 SecretTexts::default()
