@@ -159,8 +159,9 @@ impl Expression {
         within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
     }
 
-    pub(crate) fn may_call_sensitive(&self) -> bool {
-        self.source.contains("sensitive")
+    /// Whether it may call `sensitive`, or a function that reads a file. A false alarm only costs an evaluation.
+    pub(crate) fn may_report(&self) -> bool {
+        ["sensitive", "file", "template"].iter().any(|word| self.source.contains(word))
     }
 
     pub(crate) fn has_text_of(&self, other: &Self) -> bool {

@@ -121,24 +121,21 @@ impl<'c> View<'c> {
         {
             (key, steps) = (Some(*first), rest);
         }
+        // A module may have hundreds of outputs, so look a named one up.
         let outputs = &child.declarations.outputs;
+        let names: Vec<Key> = match steps.first() {
+            Some(Step::Key(name)) if outputs.contains_key(name.as_str().unwrap_or_default()) => {
+                vec![*name]
+            }
+            Some(_) => Vec::new(),
+            None => outputs.keys().map(|name| Key::new(name)).collect(),
+        };
         let mut links = Vec::new();
         for (_, frame) in
             self.frames_of(block).filter(|(it, _)| key.is_none_or(|key| it.is_at(key)))
         {
-            let node = |name| Node { frame, kind: Kind::Output, name };
-            match steps.first() {
-                None => {
-                    for name in outputs.keys() {
-                        links.push(Link::Value(node(Key::new(name)), Vec::new()));
-                    }
-                }
-                Some(Step::Key(name))
-                    if outputs.contains_key(name.as_str().unwrap_or_default()) =>
-                {
-                    links.push(Link::Value(node(*name), steps[1..].to_vec()));
-                }
-                Some(_) => {}
+            for name in &names {
+                links.extend(link_by_name(Node { frame, kind: Kind::Output, name: *name }, steps));
             }
         }
         links

@@ -22,8 +22,6 @@ pub(crate) struct State {
     pub(crate) purpose: Purpose,
     /// The blocks and values of the root that are left to the evaluation of another version.
     pub(crate) skipped: Unreached,
-    /// Whether each resource and data source is one unknown value, whatever its instances are. Its block is then not read.
-    pub(crate) ignores_instances: bool,
     /// The root comes first.
     pub(crate) frames: Vec<Frame>,
     /// They depend only on variables that have passed their validations.
@@ -91,7 +89,6 @@ impl Default for State {
         Self {
             purpose: Purpose::default(),
             skipped: Unreached::default(),
-            ignores_instances: false,
             frames: vec![Frame { module: 0, prefix: String::new(), call: None, depth: 0 }],
             values: HashMap::new(),
             digests: Mutex::default(),
@@ -135,9 +132,6 @@ impl State {
         configuration: &'c Configuration,
         node: Node,
     ) -> Option<&'c Block> {
-        if self.ignores_instances && !node.text().starts_with("module.") {
-            return None;
-        }
         self.module(configuration, node.frame).declarations.blocks().by_address.get(node.text())
     }
 

@@ -30,6 +30,7 @@ pub struct Unreached {
     blocks: Arc<HashSet<String>>,
     values: Arc<HashSet<String>>,
     has_all_blocks: bool,
+    has_all_values: bool,
 }
 
 /// A variable, a local or the value of a block, in the root module.
@@ -45,7 +46,7 @@ struct Search<'c> {
 impl Module {
     /// Finds what no difference from an older version can reach. It evaluates nothing.
     ///
-    /// `file_readers` has the addresses for which a function [may read](Self::file_readers) a file that differs.
+    /// `file_readers` has the addresses for which a function may read a file that differs.
     pub fn unreached_since(&self, old: &Self, file_readers: &BTreeSet<String>) -> Unreached {
         let (old, new) = (&*old.configuration, &*self.configuration);
         if !are_comparable(old, new) {
@@ -57,9 +58,10 @@ impl Module {
         search.add_file_readers(file_readers);
         let reached = search.spread();
 
+        let declared = new.modules[0].declarations.blocks();
         let mut blocks = HashSet::new();
         let mut has_all_blocks = true;
-        for address in new.modules[0].declarations.blocks().by_address.keys() {
+        for address in declared.by_address.keys() {
             // The address of a provider may be the start of another, and that of a resource may look like a value's.
             let kind = address.split('.').next().unwrap_or_default();
             if reached.contains(&(Kind::Call, Key::new(address))) {
@@ -68,8 +70,12 @@ impl Module {
                 blocks.insert(address.clone());
             }
         }
-        let values = unreached_values(new, &reached);
-        Unreached { blocks: Arc::new(blocks), values: Arc::new(values), has_all_blocks }
+        let mut values = unreached_values(new, &reached);
+        values.retain(|address| !declared.by_address.contains_key(address));
+        // The older version may also have values that are gone.
+        let has_all_values = [old, new].into_iter().all(|it| count_values(it) == values.len());
+        let [blocks, values] = [blocks, values].map(Arc::new);
+        Unreached { blocks, values, has_all_blocks, has_all_values }
     }
 }
 
@@ -79,10 +85,20 @@ impl Unreached {
         self.has_all_blocks
     }
 
+    /// Whether the change reaches no variable and no local of either version.
+    pub const fn has_all_values(&self) -> bool {
+        self.has_all_values
+    }
+
+    /// Whether it has nothing.
+    pub fn is_empty(&self) -> bool {
+        self.blocks.is_empty() && self.values.is_empty()
+    }
+
     /// Returns only the blocks.
     #[must_use]
     pub fn without_values(&self) -> Self {
-        Self { values: Arc::default(), ..self.clone() }
+        Self { values: Arc::default(), has_all_values: false, ..self.clone() }
     }
 
     /// Copies the items of these blocks and values from the evaluation that has them.
@@ -92,30 +108,37 @@ impl Unreached {
 
     /// Whether an address is that of one of the blocks or values, or of something in it.
     pub fn has(&self, address: &str) -> bool {
-        let names = if address.starts_with("data.") { 3 } else { 2 };
-        let end = address.match_indices(['.', '[']).nth(names - 1).map(|(at, _)| at);
-        let start = &address[..end.unwrap_or(address.len())];
-        self.blocks.contains(start) || self.values.contains(start)
+        let in_root = address_in_root(address);
+        self.blocks.contains(in_root) || self.values.contains(in_root)
     }
 }
 
-/// Lists the addresses of the variables and locals that one evaluation may leave to the other.
+/// Cuts an address after the block or value of the root: `module.net["a"].var.zone` becomes `module.net`.
+fn address_in_root(address: &str) -> &str {
+    let names =
+        if address.starts_with("data.") || address.starts_with("ephemeral.") { 3 } else { 2 };
+    let end = address.match_indices(['.', '[']).nth(names - 1).map(|(at, _)| at);
+    &address[..end.unwrap_or(address.len())]
+}
+
+/// Lists the addresses of the variables and locals that are not `reached`.
 fn unreached_values(new: &Configuration, reached: &HashSet<Name>) -> HashSet<String> {
-    let declared = &new.modules[0].declarations;
     let mut addresses = HashSet::new();
     for name in new.variables.keys() {
         if !reached.contains(&(Kind::Variable, Key::new(name))) {
             addresses.insert(format!("var.{name}"));
         }
     }
-    for (name, expression) in &declared.locals {
-        // Each review must report the secrets of its own side.
-        if !reached.contains(&(Kind::Local, Key::new(name))) && !expression.may_call_sensitive() {
+    for name in new.modules[0].declarations.locals.keys() {
+        if !reached.contains(&(Kind::Local, Key::new(name))) {
             addresses.insert(format!("local.{name}"));
         }
     }
-    addresses.retain(|address| !declared.blocks().by_address.contains_key(address));
     addresses
+}
+
+fn count_values(configuration: &Configuration) -> usize {
+    configuration.variables.len() + configuration.modules[0].declarations.locals.len()
 }
 
 /// Functions may read the files that Terragrunt generates. And the errors of a malformed block are not in its items.
@@ -217,6 +240,7 @@ impl Search<'_> {
 
     fn add_file_readers(&mut self, addresses: &BTreeSet<String>) {
         for address in addresses {
+            let address = address_in_root(address);
             self.changed.push((Kind::Instances, Key::new(address)));
             match address.split_once('.') {
                 Some(("var", name)) => self.changed.push((Kind::Variable, Key::new(name))),

@@ -203,6 +203,11 @@ impl SecretTrail {
         text_of(leaf).is_some_and(|text| !self.read().pieces_of(&text, leaf.origin()).is_empty())
     }
 
+    /// Whether all of a leaf is a secret.
+    pub fn has_whole(&self, leaf: &Value) -> bool {
+        text_of(leaf).is_some_and(|text| self.pieces_of(&text, leaf.origin()) == whole(&text))
+    }
+
     /// Keeps the lines of a result that have a secret, for [`Self::lines`]. Returns whether there are any.
     pub fn record(&self, name: &str, value: &Value) -> bool {
         let mut has_secret = false;

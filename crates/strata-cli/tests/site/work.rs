@@ -386,10 +386,13 @@ const READERS: &str = r#"put app/main.tf 'resource "a_bucket" "logs" {}' 'variab
         'resource "a_job" "nested" { text = templatefile("outer.txt", {}) }' \
         'resource "a_job" "listed" { text = join("", fileset("listed", "*")) }' \
         'resource "a_job" "each" {' 'for_each = toset([var.name])' 'text = file("${each.key}.txt")' '}' \
+        'resource "a_job" "deep" {' 'for_each = toset(["deep"])' 'text = templatefile("${each.key}.tpl", {})' '}' \
+        'locals { template = file("string.tpl") }' 'resource "a_job" "string" { text = templatestring(local.template, {}) }' \
         'module "child" { source = "./child" }' 'resource "a_job" "child" { text = module.child.text }'
     put app/child/main.tf 'output "text" { value = file("${path.module}/child.txt") }'
     put app/unknown.txt 'one ${arn}'; put app/outer.txt '${file("nested.txt")}'; put app/listed/one ''
-    for name in local nested each child/child; do put app/$name.txt one; done
+    put app/deep.tpl '${file("deep.txt")}'; put app/string.tpl '${file("string.txt")}'
+    for name in local nested each deep string child/child; do put app/$name.txt one; done
     commit"#;
 
 #[test]
@@ -401,6 +404,8 @@ fn a_changed_file_reaches_each_block_that_reads_it() {
         ("sed -i s/one/two/ app/nested.txt", "nested"),
         ("mv app/listed/one app/listed/two", "listed"),
         ("sed -i s/one/two/ app/each.txt", "each"),
+        ("sed -i s/one/two/ app/deep.txt", "deep"),
+        ("sed -i s/one/two/ app/string.txt", "string"),
         ("sed -i s/one/two/ app/child/child.txt", "child"),
     ] {
         let text = scratch.expect(4, &format!("{edit}; commit; strata diff HEAD~ HEAD"));
@@ -428,4 +433,44 @@ fn a_stack_that_reads_no_change_is_not_evaluated_again_for_its_secrets() {
     };
     let (Some(few), Some(many)) = (evaluations_with(1), evaluations_with(6)) else { return };
     assert_eq!(many - few, 5 * 2);
+}
+
+/// A unit whose inputs reach none of its resources.
+const IDLE_INPUTS: &str = r#"put module/main.tf 'variable "size" {}' 'variable "url" {}' 'variable "pin" { sensitive = true }' \
+        'locals {' 'stage = terraform.workspace' 'size = startswith(local.stage, "prod") ? var.size : 1' '}' \
+        'output "size" { value = local.size }' 'resource "a_job" "job" { size = 1 }'
+    put live/app/terragrunt.hcl 'include "root" { path = find_in_parent_folders("root.hcl") }' 'terraform { source = "../../module" }'
+    put live/root.hcl 'inputs = {' 'size = 2' 'pin = "Zq8vK2mXw9Lp4Rt7"' 'url = "a.example/Zq8vK2mXw9Lp4Rt7"' '}'
+    commit"#;
+
+#[test]
+fn a_value_that_no_change_reaches_still_counts() {
+    let Some(scratch) = repository(IDLE_INPUTS) else { return };
+    let text = scratch.expect(4, "sed -i s/a.example/b.example/ live/root.hcl; strata diff");
+    assert!(text.contains("var.url") && !text.contains("Zq8vK2mXw9Lp4Rt7"), "{text}");
+    let edit = "git checkout -q .; sed -i 's/size = 2/size = 3/' live/root.hcl";
+    scratch.says(4, &format!("{edit}; strata diff"), "1 of 1 stack may change");
+}
+
+#[test]
+fn a_used_secret_is_followed_wherever_its_use_is() {
+    let uses = [
+        r#"'resource "a_database" "main" { password = var.seed }'"#,
+        r#"'resource "z_database" "main" { password = var.seed }'"#,
+        "'locals { password = var.seed }'",
+    ];
+    for usage in uses {
+        for (old, new) in [("a ${encoded}", "b"), ("b", "a ${encoded}")] {
+            let Some(scratch) = repository(&format!(
+                r#"put app/main.tf 'variable "seed" {{}}' 'locals {{ encoded = base64encode(var.seed) }}' {usage} \
+                    'resource "m_job" "job" {{ text = templatefile("job.tpl", {{ encoded = local.encoded }}) }}'
+                put app/job.tpl '{old}'; put app/terraform.tfvars 'seed = "orchid"'; commit
+                put app/job.tpl '{new}'; put app/terraform.tfvars '# Moves the value.' 'seed = "orchid"'"#
+            )) else {
+                return;
+            };
+            let text = scratch.expect(4, "strata diff");
+            assert!(text.contains("m_job.job") && !text.contains("b3JjaGlk"), "{usage}\n{text}");
+        }
+    }
 }

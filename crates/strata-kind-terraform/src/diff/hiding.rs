@@ -95,19 +95,11 @@ impl StackSecrets {
         let mut found =
             Self { filter: PublishingFilter::new(settings.guesses()), used: Vec::new() };
         found.filter.has_resources = true;
-        // The plans have most of their values in common, so skip repetitions.
-        let mut seen = HashSet::new();
         for plan in all_plans(sides) {
-            for item in &plan.items {
-                if seen.insert((&item.address, &item.written, item.value.as_ref().ok())) {
-                    found.add_item(item, &secret_variables, settings.secrets());
-                }
-            }
-            for secret in &plan.review.secrets {
-                found.add_used("", secret, settings.secrets());
-            }
+            found.add_plan(plan, &secret_variables, settings.secrets());
         }
         for side in sides {
+            found.used.extend(side.late_secrets(&side.plan, settings.secrets()));
             found.add_sketch(side, settings.secrets());
         }
         // A small sensitive number, such as 3, equals many inputs by chance. So follow it only if it changes.
@@ -119,11 +111,34 @@ impl StackSecrets {
             found.filter.texts.add_declared("", &value);
             found.used.push(value);
         }
+        // A common word is followed by its origin, and an item that the old side has borrowed has the new one.
+        if found.has_common_word()
+            && let Some(plan) = sides.old.own_plan()
+        {
+            found.add_plan(&plan, &secret_variables, settings.secrets());
+            found.used.extend(sides.old.late_secrets(&plan, settings.secrets()));
+        }
         found.follow(sides);
         found
     }
 
-    /// Adds the secrets in the value of an item. `secret_variables` are the names that some module declares sensitive.
+    /// Adds the secrets of a plan. `secret_variables` are the names that some module declares sensitive.
+    fn add_plan(&mut self, plan: &Plan, secret_variables: &BTreeSet<String>, judge: &Secrets) {
+        // The other side has the borrowed items too.
+        for item in plan.items.iter().filter(|item| !plan.skipped.has(&item.address)) {
+            self.add_item(item, secret_variables, judge);
+        }
+        for secret in &plan.review.secrets {
+            self.add_used("", secret, judge);
+        }
+    }
+
+    /// Whether one of the used secrets is so common that another value may equal it by chance.
+    fn has_common_word(&self) -> bool {
+        let mut texts = self.used.iter().filter_map(scalar_text);
+        texts.any(|text| !is_distinctive(&text))
+    }
+
     fn add_item(&mut self, item: &Item, secret_variables: &BTreeSet<String>, judge: &Secrets) {
         if let Some(written) = &item.written {
             self.filter.add("", written);

@@ -1,8 +1,9 @@
 //! Plans the two sides of a stack, and evaluates once what is the same in both.
 //!
 //! The new side comes first. It *lends* the old side the items of the blocks and values that no difference can
-//! [reach](Unreached). If only inputs differ, and they reach no block, both plans are *partial*: they have only what
-//! the inputs reach.
+//! [reach](Unreached). It records for whom its functions read each file, so a changed file reaches only those.
+//!
+//! If only inputs differ, and they reach no block, neither side evaluates the blocks.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -10,11 +11,11 @@ use std::path::{Path, PathBuf};
 use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_repository::Sides;
-use strata_terraform::Unreached;
+use strata_terraform::{Mention, Unreached};
 
 use super::changed::Way;
 use super::paths::aliases;
-use super::plan::{LoadedModule, Plan};
+use super::plan::{FileRead, LoadedModule, Plan};
 
 /// A side without a module gets an empty plan. Without `revisions`, both sides have the same files.
 pub(super) fn plan_both(
@@ -26,17 +27,21 @@ pub(super) fn plan_both(
         return modules.map(|module| module.map_or_default(|it| it.plan(Unreached::default())));
     };
     let mut unreached = new.module.unreached_since(&old.module, &BTreeSet::new());
-    if way == Way::Inputs && unreached.has_all_blocks() {
-        let plan = |module: &mut LoadedModule| module.plan(unreached.clone());
-        return OldAndNew { old, new }.map(plan).map(|plan| Plan { is_partial: true, ..plan });
+    let lacks_blocks = way == Way::Inputs && unreached.has_all_blocks();
+    if lacks_blocks && unreached.has_all_values() {
+        return OldAndNew { old, new }
+            .map(|it| Plan { lacks_blocks, ..it.plan(unreached.clone()) });
     }
 
-    let new_plan = new.plan(Unreached::default());
+    // One side must have all values: any of them may be a secret in a changed one, or may fail.
+    let skipped = if lacks_blocks { unreached.without_values() } else { Unreached::default() };
+    let new_plan = Plan { lacks_blocks, ..new.plan(skipped) };
     let readers = match revisions {
-        Some(revisions) => readers_of_changed_files(new, &new_plan, revisions),
-        None => Some(BTreeSet::new()),
+        Some(revisions) if !lacks_blocks => readers_of_changed_files(new, &new_plan, revisions),
+        _ => Some(BTreeSet::new()),
     };
-    match readers.filter(|_| !is_past_limit(&new_plan)) {
+    match readers {
+        _ if is_past_limit(&new_plan) => unreached = new_plan.skipped.clone(),
         Some(readers) if readers.is_empty() => {}
         Some(readers) => unreached = new.module.unreached_since(&old.module, &readers),
         None => unreached = Unreached::default(),
@@ -45,7 +50,7 @@ pub(super) fn plan_both(
         // The item `inputs` of such a unit is made of all its variables.
         unreached = unreached.without_values();
     }
-    let mut old_plan = old.plan(unreached);
+    let mut old_plan = Plan { lacks_blocks, ..old.plan(unreached) };
     old_plan.items.extend(old_plan.skipped.items_in(&new_plan.items));
     OldAndNew { old: old_plan, new: new_plan }
 }
@@ -58,30 +63,25 @@ fn is_past_limit(plan: &Plan) -> bool {
 
 /// Lists the blocks and values of the new side whose functions may get other results from the old revision.
 ///
-/// Returns `None` if the code does not show who has looked at such a path.
+/// Returns `None` if the review has not recorded who has looked at such a path.
 fn readers_of_changed_files(
-    new: &mut LoadedModule,
+    new: &LoadedModule,
     plan: &Plan,
     revisions: &Sides,
 ) -> Option<BTreeSet<String>> {
-    let mut changed_reads = new.looked_at();
-    changed_reads.retain(|forms| may_differ(forms, plan, revisions));
-    if changed_reads.is_empty() {
-        return Some(BTreeSet::new());
-    }
-    let readers = new.file_readers();
     let mut addresses = BTreeSet::new();
-    for forms in changed_reads {
-        let mut has_reader = false;
-        for (address, mention) in &readers {
-            if forms.iter().any(|path| mention.covers(&path.slashed(), &revisions.changes.root)) {
-                addresses.insert(address.clone());
-                has_reader = true;
-            }
+    for FileRead { paths, readers } in new.file_reads() {
+        if !may_differ(&paths, plan, revisions) {
+            continue;
         }
-        if !has_reader {
+        if readers.is_empty() {
             return None;
         }
+        addresses.extend(readers);
+        // A function does not run if an argument is unknown, but it may read the file in a sketch.
+        let top = &revisions.changes.root;
+        let is_file = |mention: &Mention| paths.iter().any(|it| mention.covers(&it.slashed(), top));
+        addresses.extend(plan.review.readers_of(is_file).into_iter().map(|reader| reader.address));
     }
     Some(addresses)
 }

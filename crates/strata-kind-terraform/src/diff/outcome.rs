@@ -27,8 +27,6 @@ pub(super) struct StackOutcome {
     pub has_failed_before: bool,
     /// The changed files that fit a path of the unit, but that are taken to be for another environment.
     pub files_of_twins: BTreeSet<String>,
-    /// Whether both sides have the same definition, were evaluated, and have read no changed file.
-    pub reads_no_change: bool,
     /// The values that the stack uses as secrets, if the comparison has needed them.
     pub secrets: Option<SecretTexts>,
 }

@@ -119,16 +119,17 @@ impl StackPair<'_> {
             self.add_other_environments(&mut outcome, &sides);
             self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
         }
-        outcome.reads_no_change = exists.old
-            && self.stacks.old == self.stacks.new
-            && outcome.secrets.is_none()
-            && outcome.verdicts.files.iter().all(|file| !file.is_loaded && !file.is_looked_at);
-        if sides.new.plan.is_partial {
+        if sides.new.plan.lacks_blocks {
             // Only a whole plan shows which inputs are used as secrets. So if there is anything to show, compare again.
             if outcome.needs_plan() || hiding::may_show_secret(&outcome.changes) {
                 return self.compare(Way::Any);
             }
             outcome.secrets = None;
+        } else if outcome.secrets.is_none() && !outcome.has_unread_code {
+            // Another stack may show one of the secrets, and finding them later would take another evaluation.
+            // With unread code, they wait: the search loads all stacks.
+            let secrets = hiding::secrets_of(&sides, &site.settings, self.context.secret_inputs);
+            outcome.secrets = Some(secrets);
         }
         outcome
     }

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use strata_diagnostics::{Diagnostics, SourceMap, Span, Work};
 use strata_eval::{Functions, Scope};
@@ -14,11 +14,11 @@ use strata_repository::real;
 use strata_terraform::boundary::Boundary;
 use strata_terraform::stacks::{Checkout, OpenStack, StackDefinition};
 use strata_terraform::{
-    Footprint, Host, Inputs, InstalledModule, Item, Mention, Module, Moves, Purpose, RemoteCall,
-    Review, Unreached, has_module, is_ignored_and_absent,
+    Footprint, Host, Inputs, InstalledModule, Item, Module, Moves, Purpose, RemoteCall, Review,
+    Unreached, has_module, is_ignored_and_absent,
 };
-use strata_value::Value;
 
+use super::changed::Way;
 use crate::no_module;
 
 /// Everything that is needed to load one state of a stack.
@@ -68,11 +68,16 @@ pub(crate) struct Plan {
     pub has_encrypted_names: bool,
     /// The blocks and values that were not evaluated. It may have their items from the other side.
     pub skipped: Unreached,
-    /// Whether both sides lack what is skipped, because no difference can reach a block.
-    pub is_partial: bool,
+    /// Whether both sides lack the skipped blocks, because no difference can reach one.
+    pub lacks_blocks: bool,
 }
 
 impl Plan {
+    /// Returns how the change may reach a variant of the stack, if this is its plan.
+    pub(super) const fn way(&self) -> Way {
+        if self.lacks_blocks { Way::Inputs } else { Way::Any }
+    }
+
     /// Yields the variables of the root module, each with its name.
     pub(super) fn variables(&self) -> impl Iterator<Item = (&str, &Item)> {
         self.items.iter().filter_map(|item| Some((item.address.strip_prefix("var.")?, item)))
@@ -101,8 +106,24 @@ struct PlanHost {
     top: Option<String>,
     /// The directories of all modules, once they are loaded. Functions may always read there.
     module_directories: OnceLock<Vec<String>>,
-    /// The paths that functions were allowed to read.
-    looked_at: Mutex<BTreeSet<String>>,
+    reads: Mutex<Reads>,
+}
+
+/// The paths that functions were allowed to read.
+#[derive(Default)]
+struct Reads {
+    /// Each path has the addresses of the blocks and values whose review has looked at it.
+    readers_by_path: BTreeMap<String, BTreeSet<String>>,
+    /// The address in the root module that the review is at. It is empty outside of a review.
+    reader: String,
+}
+
+/// A file or directory that functions have looked at.
+pub(super) struct FileRead {
+    /// Its absolute path, as written and with its links resolved.
+    pub paths: BTreeSet<PathBuf>,
+    /// The addresses of the blocks and values of the root module that it was for.
+    pub readers: BTreeSet<String>,
 }
 
 impl LoadRecipe {
@@ -157,7 +178,7 @@ impl LoadRecipe {
             absent_submodules: self.absent_submodules.clone(),
             top: self.top.clone(),
             module_directories: OnceLock::new(),
-            looked_at: Mutex::default(),
+            reads: Mutex::default(),
         });
         let directory = &self.directory;
         let is_unit = self.stack.as_ref().is_some_and(|stack| stack.unit.is_some());
@@ -212,15 +233,13 @@ impl LoadedModule {
         places
     }
 
-    /// Lists the paths that functions have looked at so far. Each is absolute, as written and with its links resolved.
-    pub(super) fn looked_at(&self) -> Vec<BTreeSet<PathBuf>> {
-        let paths = self.host.looked_at.lock().unwrap_or_else(PoisonError::into_inner);
-        paths.iter().map(|written| self.host.absolute([written])).collect()
-    }
-
-    /// See [`Module::file_readers`].
-    pub(super) fn file_readers(&mut self) -> Vec<(String, Mention)> {
-        self.module.file_readers(&scope_with(&self.functions))
+    /// Lists what functions have looked at so far.
+    pub(super) fn file_reads(&self) -> Vec<FileRead> {
+        let mut found = Vec::new();
+        for (written, readers) in &self.host.reads().readers_by_path {
+            found.push(FileRead { paths: self.host.absolute([written]), readers: readers.clone() });
+        }
+        found
     }
 
     pub(crate) fn items(&mut self) -> Vec<Item> {
@@ -228,9 +247,11 @@ impl LoadedModule {
         self.module.items(&scope_with(&self.functions))
     }
 
-    /// See [`Review::secrets`].
-    pub(super) fn declared_secrets(&mut self) -> Vec<Value> {
-        self.module.review(&scope_with(&self.functions)).secrets
+    pub(super) fn review(&mut self) -> Review {
+        let on_enter = |address: &str| address.clone_into(&mut self.host.reads().reader);
+        let review = self.module.review(&scope_with(&self.functions), &on_enter);
+        self.host.reads().reader.clear();
+        review
     }
 
     /// See [`Module::boundary`].
@@ -244,9 +265,8 @@ impl LoadedModule {
         self.module = self.module.restarted(Purpose::Comparison, skipped.clone());
         let items = self.items();
         let moves = self.module.moves();
-        let scope = scope_with(&self.functions);
-        let protected = self.module.computed_protections(&scope);
-        let review = self.module.review(&scope);
+        let protected = self.module.computed_protections(&scope_with(&self.functions));
+        let review = self.review();
         let directories = self.module.directories();
         let mut plan = Plan {
             items,
@@ -257,7 +277,7 @@ impl LoadedModule {
             root_directory: self.host.absolute(directories.first()),
             directories: self.host.absolute(&directories),
             loaded: self.host.absolute(&self.module.files()),
-            looked_at: self.looked_at().into_iter().flatten().collect(),
+            looked_at: self.file_reads().into_iter().flat_map(|read| read.paths).collect(),
             remote_calls: self.module.remote_calls().to_vec(),
             has_encrypted_names: self.module.has_encrypted_names(),
             skipped,
@@ -283,6 +303,10 @@ fn scope_with(functions: &Functions) -> Scope<'_> {
 }
 
 impl PlanHost {
+    fn reads(&self) -> MutexGuard<'_, Reads> {
+        self.reads.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     fn resolved(&self, path: &str) -> PathBuf {
         real(self.files().identity(path))
     }
@@ -314,7 +338,11 @@ impl Host for PlanHost {
     fn may_read(&self, path: &str) -> bool {
         let is_allowed = self.machine.may_read(path) || self.is_in_a_module(path);
         if is_allowed {
-            self.looked_at.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
+            let Reads { readers_by_path, reader } = &mut *self.reads();
+            let readers = readers_by_path.entry(path.to_owned()).or_default();
+            if !reader.is_empty() {
+                readers.insert(reader.clone());
+            }
         }
         is_allowed
     }

@@ -5,14 +5,14 @@
 //!
 //! A *trail* follows secrets through an evaluation, and records each line of a result that has one. `hiding` uses it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::OnceLock;
 
 use strata_diagnostics::Diagnostics;
 use strata_eval::secrets::follow;
 use strata_files::{DiffSide, OldAndNew};
 use strata_repository::{Settings, Sides};
-use strata_site::secrets::trail_of;
+use strata_site::secrets::{Secrets, trail_of};
 use strata_terraform::stacks::OpenStack;
 use strata_terraform::{Footprint, Item, Module, Purpose, Unreached};
 use strata_value::{SecretLine, SecretTrail, Value};
@@ -62,7 +62,7 @@ impl EvaluatedSide {
         Self::evaluate_reached(recipes, revisions, settings, Way::Any)
     }
 
-    /// Like [`Self::evaluate_both`], but with [`Way::Inputs`] the plans may be [partial](Plan::is_partial).
+    /// Like [`Self::evaluate_both`], but with [`Way::Inputs`] the plans may [lack the blocks](Plan::lacks_blocks).
     pub(super) fn evaluate_reached(
         recipes: impl FnOnce() -> OldAndNew<SideRecipe>,
         revisions: Option<&Sides>,
@@ -112,7 +112,7 @@ impl EvaluatedSide {
         let modules = sides.as_mut().map(|side| side.as_mut().ok()?.loaded.as_mut());
         let plans = plan_both(modules, revisions, way);
         let has_open_workspace = plans.iter().any(|plan| plan.review.has_open_workspace);
-        let way = if plans.new.is_partial { Way::Inputs } else { Way::Any };
+        let way = plans.new.way();
         for (side, plan) in sides.as_mut().into_iter().zip(plans) {
             if let Ok(side) = side {
                 side.plan = plan;
@@ -174,8 +174,7 @@ impl EvaluatedSide {
         let recipes = sides
             .as_ref()
             .map(|side| Some(side.loaded.as_ref()?.recipe.reopened(OpenStack::in_any_environment)));
-        let way = if sides.new.plan.is_partial { Way::Inputs } else { Way::Any };
-        Some(Self::of_comparable_recipes(recipes, Some(revisions), way))
+        Some(Self::of_comparable_recipes(recipes, Some(revisions), sides.new.plan.way()))
     }
 
     /// Yields the plan, and then the plan for an unknown workspace if there is one.
@@ -190,17 +189,32 @@ impl EvaluatedSide {
 
     /// Lists the lines that have a guessed secret, a private key or the password of a URL.
     pub(super) fn lines_with_secrets(&self) -> BTreeSet<SecretLine> {
-        let Some(trail) = &self.trail else { return BTreeSet::new() };
-        // An argument such as `password = var.stage` makes a secret of a variable that was evaluated earlier. So record those again.
-        for (name, value) in &self.plan.review.arguments {
+        self.trail.as_ref().map_or_default(SecretTrail::lines)
+    }
+
+    /// Lists the values in one of its plans that became secrets after others may have read them.
+    ///
+    /// The trail knows `var.password` from the start. But it learns of `var.seed` only at `password = var.seed`.
+    pub(super) fn late_secrets(&self, plan: &Plan, judge: &Secrets) -> Vec<Value> {
+        let Some(trail) = &self.trail else { return Vec::new() };
+        let mut values = Vec::new();
+        for (name, value) in &plan.review.arguments {
             trail.add_named(name.as_str().unwrap_or_default(), value);
+            values.push(value);
         }
-        for (name, item) in self.plan.variables() {
-            if let Ok(value) = &item.value {
-                trail.record(name, value);
+        let mut early = HashSet::new();
+        for item in &plan.items {
+            match (item.address.split_once('.'), &item.value) {
+                (Some(("var", name)), Ok(value)) => {
+                    early.extend(judge.leaves_in(name, value));
+                    values.push(value);
+                }
+                (Some(("local", _)), Ok(value)) => values.push(value),
+                _ => {}
             }
         }
-        trail.lines()
+        let leaves = values.into_iter().flat_map(Value::leaves).map(|(_, leaf)| leaf);
+        leaves.filter(|leaf| trail.has_whole(leaf) && !early.contains(*leaf)).cloned().collect()
     }
 
     /// Whether an item or an argument has a value that `trail` looks for. `hiding` passes a second trail, for the inputs that the
@@ -217,22 +231,35 @@ impl EvaluatedSide {
         follow(trail, || loaded.restarted(Purpose::Comparison, Unreached::default()).items());
     }
 
+    /// Plans the side again without borrowing, so that all values have their own origins. Returns `None` if it has borrowed nothing.
+    pub(super) fn own_plan(&self) -> Option<Plan> {
+        if self.plan.skipped.is_empty() || self.plan.lacks_blocks {
+            return None;
+        }
+        let mut loaded = self.loaded.as_ref()?.restarted(Purpose::Comparison, Unreached::default());
+        Some(self.on_trail(|| loaded.plan(Unreached::default())))
+    }
+
     /// Evaluates the items again, with stand-ins for the unknown values. Later calls reuse the result.
     pub(super) fn sketch(&self) -> &[Item] {
         let sketch = self.sketched.get_or_init(|| {
             let Some(loaded) = &self.loaded else { return Sketch::default() };
             let mut loaded = loaded.restarted(Purpose::Sketch, self.plan.skipped.clone());
-            let items = match &self.trail {
-                Some(trail) => follow(trail, || loaded.items()),
-                None => loaded.items(),
-            };
+            let items = self.on_trail(|| loaded.items());
             let mut sketch = Sketch { items, secrets: Vec::new() };
             if !self.plan.review.secrets.is_empty() {
-                sketch.secrets = loaded.declared_secrets();
+                sketch.secrets = loaded.review().secrets;
             }
             sketch
         });
         &sketch.items
+    }
+
+    fn on_trail<T>(&self, evaluate: impl FnOnce() -> T) -> T {
+        match &self.trail {
+            Some(trail) => follow(trail, evaluate),
+            None => evaluate(),
+        }
     }
 
     pub(super) fn module(&self) -> Option<&Module> {

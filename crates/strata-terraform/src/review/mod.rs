@@ -30,7 +30,6 @@
 
 mod form;
 mod mentions;
-mod readers;
 mod spelling_set;
 mod spellings;
 mod walk;
@@ -120,14 +119,18 @@ struct Statement {
 
 impl Module {
     /// Evaluates every statement of every local module, with the functions of `scope`.
-    pub fn review(&mut self, scope: &Scope<'_>) -> Review {
+    ///
+    /// It passes the address of each block and value of the root to `on_enter`, before it evaluates all that is in it.
+    /// This lets a caller record for whom a function reads a file.
+    pub fn review(&mut self, scope: &Scope<'_>, on_enter: &dyn Fn(&str)) -> Review {
         let (sender, secrets) = mpsc::channel();
         let mut functions = Functions::new();
         functions.insert("sensitive", reporting_sensitive(sender));
         let scope = scope.child().with_functions(&functions);
         // The items have counted the same `dynamic` blocks.
         let counted = std::mem::take(&mut self.state.instance_count);
-        let mut review = walk::review(Run::new(&self.configuration, &mut self.state, &scope));
+        let run = Run::new(&self.configuration, &mut self.state, &scope);
+        let mut review = walk::review(run, on_enter);
         self.state.instance_count = counted;
         review.secrets.extend(secrets.try_iter());
         review

@@ -80,8 +80,6 @@ fn find_workspaces(survey: &Survey<'_>, stack: &StackDefinition) -> FoundWorkspa
     let Ok(mut root) = Module::load(&*host, &directory, &inputs, survey.sources) else {
         return found;
     };
-    // Compiling the resources of every root would take longer than the rest of the survey.
-    root.state.ignores_instances = true;
     let functions = functions(host, &directory, Arc::clone(survey.sources));
     let scope = Scope::new().with_functions(&functions);
     let mut all_declarations = Vec::new();

@@ -40,7 +40,7 @@ impl Checkout {
         let mut module = loaded.restarted(Purpose::Values, self.skipped.clone());
         let functions = functions(Arc::new(self), ".", sources);
         let scope = Scope::new().with_functions(&functions).keeping_marks();
-        Ok((module.items(&scope), module.review(&scope)))
+        Ok((module.items(&scope), module.review(&scope, &|_| {})))
     }
 
     #[track_caller]

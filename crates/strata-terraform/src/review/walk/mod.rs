@@ -20,10 +20,11 @@ use crate::state::{Frame, Kind, Node, Place};
 use crate::variable::Variable;
 use crate::{EPHEMERAL, MentionKind, digest};
 
-pub(super) fn review(run: Run<'_, '_>) -> Review {
+pub(super) fn review<'s>(run: Run<'_, 's>, on_enter: &'s dyn Fn(&str)) -> Review {
     let mut walk = Walk {
         review: Review { skipped: run.state.skipped.clone(), ..Review::default() },
         run,
+        on_enter,
         spellings: Memo::default(),
         independent: HashSet::new(),
         mentioned: HashMap::new(),
@@ -40,6 +41,7 @@ pub(super) fn review(run: Run<'_, '_>) -> Review {
 
 struct Walk<'c, 's> {
     run: Run<'c, 's>,
+    on_enter: &'s dyn Fn(&str),
     review: Review,
     spellings: Memo,
     /// The nodes that are known to need no resource.
@@ -102,34 +104,47 @@ impl<'c> Walk<'c, '_> {
             statement.observe(block.code);
             statement.fail(&block.errors, !block.errors.is_empty());
         }
-        let frame = at.place.frame;
         for (name, variable) in &declared.variables {
-            let address = format!("var.{name}");
-            if !self.run.state.skips(frame, &address) {
-                self.variable(&at.member(&address), name, variable);
+            if let Some(at) = self.enter(at, &format!("var.{name}")) {
+                self.variable(&at, name, variable);
             }
         }
         for (name, expression) in &declared.locals {
-            let address = format!("local.{name}");
-            if !self.run.state.skips(frame, &address) {
-                self.local(&at.member(&address), at.node(Kind::Local, name), expression);
+            if let Some(at) = self.enter(at, &format!("local.{name}")) {
+                self.local(&at, at.node(Kind::Local, name), expression);
             }
         }
         for (name, block) in &declared.blocks().by_address {
-            if !self.run.state.skips(frame, name) {
-                self.block(&at.member(name), name, block);
+            if let Some(at) = self.enter(at, name) {
+                self.block(&at, name, block);
             }
         }
         for (name, output) in &declared.outputs {
-            let name = format!("output.{name}");
-            self.output(&at.member(&name), output);
-            self.texts_of(&at.member(&name), &name);
-        }
-        for (name, text) in &declared.blocks().texts {
-            if text.owner.is_none() {
-                self.text(&at.member(name), text);
+            let address = format!("output.{name}");
+            if let Some(at) = self.enter(at, &address) {
+                self.output(&at, output);
+                self.texts_of(&at, &address);
             }
         }
+        for (name, text) in &declared.blocks().texts {
+            if text.owner.is_none()
+                && let Some(at) = self.enter(at, name)
+            {
+                self.text(&at, text);
+            }
+        }
+    }
+
+    /// Goes from a module to one of its blocks or values, unless that is skipped.
+    fn enter(&self, module: &Position<'c>, address: &str) -> Option<Position<'c>> {
+        let frame = module.place.frame;
+        if self.run.state.skips(frame, address) {
+            return None;
+        }
+        if frame == 0 {
+            (self.on_enter)(address);
+        }
+        Some(module.member(address))
     }
 
     fn variable(&mut self, at: &Position<'c>, name: &str, variable: &'c Variable) {

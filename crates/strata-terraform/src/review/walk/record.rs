@@ -29,10 +29,10 @@ impl<'c> Walk<'c, '_> {
         self.record(at, expression, result, true)
     }
 
-    /// Records a local. If it has its value already, only a call of `sensitive` must run again, to report its secret.
+    /// Records a local. If it has its value already, it runs again only to report a secret or a read.
     pub(super) fn local(&mut self, at: &Position<'c>, node: Node, expression: &Expression) {
         let result = match self.run.state.values.get(&node) {
-            Some(value) if !expression.may_call_sensitive() => Ok(value.clone()),
+            Some(value) if !expression.may_report() => Ok(value.clone()),
             _ => self.run.evaluate(&at.place, expression),
         };
         self.record(at, expression, result, true);
