@@ -158,7 +158,9 @@ impl Plays {
         let mut others = HashSet::new();
         for step in self.all.iter().flat_map(|play| &play.effects.steps) {
             // After `run_once`, all hosts have the same path, and may read what another one has put there.
-            let is_own_path = step.module == "tempfile" && step.keywords.skip_reason.is_none();
+            let mut keywords = step.keywords.inherited.iter();
+            let is_own_path =
+                step.module == "tempfile" && keywords.all(|it| it.key.as_str() != Some("run_once"));
             let names = if is_own_path { &mut temporary } else { &mut others };
             names.extend(step.sets.iter().copied());
         }

@@ -345,7 +345,7 @@ fn a_temporary_file_is_no_file_of_the_repository() {
     let with_tasks = |tasks: &str| {
         project(&format!(
             "put files/a.conf old
-            put site.yml '- hosts: web' '  tasks:' '  - {{ansible.builtin.tempfile: {{state: directory}}, register: stage}}' {tasks}"
+            put site.yml '- hosts: web' '  tasks:' '  - {{ansible.builtin.tempfile: {{state: directory}}, register: stage, tags: never}}' {tasks}"
         ))
     };
     let edit = "put files/a.conf new";
