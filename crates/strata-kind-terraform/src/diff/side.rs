@@ -197,24 +197,36 @@ impl EvaluatedSide {
     /// The trail knows `var.password` from the start. But it learns of `var.seed` only at `password = var.seed`.
     pub(super) fn late_secrets(&self, plan: &Plan, judge: &Secrets) -> Vec<Value> {
         let Some(trail) = &self.trail else { return Vec::new() };
-        let mut values = Vec::new();
+        let mut named = Vec::new();
         for (name, value) in &plan.review.arguments {
-            trail.add_named(name.as_str().unwrap_or_default(), value);
-            values.push(value);
+            let name = name.as_str().unwrap_or_default();
+            trail.add_named(name, value);
+            named.push((name, value));
         }
         let mut early = HashSet::new();
         for item in &plan.items {
             match (item.address.split_once('.'), &item.value) {
                 (Some(("var", name)), Ok(value)) => {
                     early.extend(judge.leaves_in(name, value));
-                    values.push(value);
+                    named.push((name, value));
                 }
-                (Some(("local", _)), Ok(value)) => values.push(value),
+                (Some(("local", name)), Ok(value)) => named.push((name, value)),
                 _ => {}
             }
         }
-        let leaves = values.into_iter().flat_map(Value::leaves).map(|(_, leaf)| leaf);
-        leaves.filter(|leaf| trail.has_whole(leaf) && !early.contains(*leaf)).cloned().collect()
+
+        let mut late = Vec::new();
+        for (name, value) in named {
+            let leaves = value.leaves().map(|(_, leaf)| leaf);
+            let mut secrets: Vec<_> =
+                leaves.filter(|leaf| trail.has_whole(leaf) && !early.contains(*leaf)).collect();
+            if !secrets.is_empty() {
+                let by_own_name: HashSet<_> = judge.leaves_in(name, value).into_iter().collect();
+                secrets.retain(|leaf| !by_own_name.contains(*leaf));
+            }
+            late.extend(secrets.into_iter().cloned());
+        }
+        late
     }
 
     /// Whether an item or an argument has a value that `trail` looks for. `hiding` passes a second trail, for the inputs that the
@@ -225,10 +237,10 @@ impl EvaluatedSide {
         values.any(|value| trail.finds_secret_in(value))
     }
 
-    /// Evaluates all items again, so that `trail` records the lines that are computed from its secrets. See `has_input_on`.
+    /// Evaluates its own items again, so that `trail` records the lines that are computed from its secrets. See `has_input_on`.
     pub(super) fn evaluate_again(&self, trail: &SecretTrail) {
         let Some(loaded) = &self.loaded else { return };
-        follow(trail, || loaded.restarted(Purpose::Comparison, Unreached::default()).items());
+        follow(trail, || loaded.restarted(Purpose::Comparison, self.plan.skipped.clone()).items());
     }
 
     /// Plans the side again without borrowing, so that all values have their own origins. Returns `None` if it has borrowed nothing.
