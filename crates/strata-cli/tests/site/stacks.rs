@@ -145,6 +145,17 @@ fn other_workspaces_and_options_of_atlantis_count() {
 }
 
 #[test]
+fn the_instances_of_a_resource_name_workspaces() {
+    let Some(site) = stacks(
+        r#"put spaces/main.tf 'resource "a_network" "main" { for_each = toset(["blue", "green"]) }' \
+            'resource "a_job" "job" {' 'network = a_network.main[terraform.workspace].id' 'size = 3' '}'"#,
+    ) else {
+        return;
+    };
+    assert_eq!(site.to_plan_after("sed -i s/3/4/ spaces/main.tf"), ["spaces:blue", "spaces:green"]);
+}
+
+#[test]
 fn a_path_may_be_absolute_or_lead_through_links() {
     let Some(site) = stacks(
         r#"put dns/live/paths.tf 'output "a" { value = file("${path.cwd}/note.md") }' \
