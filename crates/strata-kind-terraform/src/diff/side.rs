@@ -15,7 +15,7 @@ use strata_repository::{Settings, Sides};
 use strata_site::secrets::{Secrets, trail_of};
 use strata_terraform::stacks::OpenStack;
 use strata_terraform::{Footprint, Item, Module, Purpose, Unreached};
-use strata_value::{SecretLine, SecretTrail, Value};
+use strata_value::{Origin, SecretLine, SecretTrail, Value};
 
 use super::changed::Way;
 use super::lending::plan_both;
@@ -189,7 +189,17 @@ impl EvaluatedSide {
 
     /// Lists the lines that have a guessed secret, a private key or the password of a URL.
     pub(super) fn lines_with_secrets(&self) -> BTreeSet<SecretLine> {
-        self.trail.as_ref().map_or_default(SecretTrail::lines)
+        let Some(trail) = &self.trail else { return BTreeSet::new() };
+        // An unknown argument such as `password = var.on ? var.a : var.b` may be either variable. So record those again.
+        for (name, value) in &self.plan.review.arguments {
+            trail.add_named(name.as_str().unwrap_or_default(), value);
+        }
+        for (name, item) in self.plan.variables() {
+            if let Ok(value) = &item.value {
+                trail.record(name, value);
+            }
+        }
+        trail.lines()
     }
 
     /// Lists the values in one of its plans that became secrets after others may have read them.
@@ -199,9 +209,7 @@ impl EvaluatedSide {
         let Some(trail) = &self.trail else { return Vec::new() };
         let mut named = Vec::new();
         for (name, value) in &plan.review.arguments {
-            let name = name.as_str().unwrap_or_default();
-            trail.add_named(name, value);
-            named.push((name, value));
+            named.push((name.as_str().unwrap_or_default(), value));
         }
         let mut early = HashSet::new();
         for item in &plan.items {
@@ -217,9 +225,13 @@ impl EvaluatedSide {
 
         let mut late = Vec::new();
         for (name, value) in named {
-            let leaves = value.leaves().map(|(_, leaf)| leaf);
-            let mut secrets: Vec<_> =
-                leaves.filter(|leaf| trail.has_whole(leaf) && !early.contains(*leaf)).collect();
+            let mut secrets = Vec::new();
+            for (_, leaf) in value.leaves() {
+                // A leaf without an origin is only one of the strings that an unknown argument may be.
+                if leaf.origin() != Origin::NONE && trail.has_whole(leaf) && !early.contains(leaf) {
+                    secrets.push(leaf);
+                }
+            }
             if !secrets.is_empty() {
                 let by_own_name: HashSet<_> = judge.leaves_in(name, value).into_iter().collect();
                 secrets.retain(|leaf| !by_own_name.contains(*leaf));
