@@ -12,7 +12,7 @@ use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{count, one_line};
 use strata_files::OldAndNew;
 
-use super::folding::{fold_alike, gets_secret, nest_in_modules};
+use super::folding::{fold_alike, fold_among, gets_secret, nest_in_modules};
 use super::grouping::{count_by_type, group_by};
 use super::node::{ALWAYS_CUT, Detail, Node, NodeKind, Tree};
 use super::order::{put_keys_first, sort_and_rank};
@@ -148,7 +148,7 @@ impl TreeBuilder<'_> {
     fn change_nodes(&mut self, items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {
         let options = self.options;
         let mut nodes = Vec::new();
-        let mut hidden_variables = Vec::new();
+        let mut hidden_variables = HashSet::new();
         for (root_key, items) in group_by(items, |item| causing_key(&item.change.edit, options)) {
             let (resource_items, mut key_items): (Vec<_>, Vec<_>) =
                 items.into_iter().partition(|item| options.is_resource(&item.change.edit));
@@ -156,17 +156,19 @@ impl TreeBuilder<'_> {
                 self.drop_already_shown(&mut key_items, hosts);
             }
             let resources = self.resource_nodes(resource_items, hosts);
-            let may_fold = !options.is_whole() && options.has_plans() && resources.is_empty();
-            match root_key {
-                Some(key) if may_fold && key_items.iter().all(is_hidden_variable) => {
-                    hidden_variables.extend(self.key_with_resources(key, &key_items, resources));
-                }
-                Some(key) => nodes.extend(self.key_with_resources(key, &key_items, resources)),
-                None => nodes.extend(resources),
+            let Some(key) = root_key else {
+                nodes.extend(resources);
+                continue;
+            };
+            if resources.is_empty() && key_items.iter().all(is_hidden_variable) {
+                hidden_variables.insert(key);
             }
+            nodes.extend(self.key_with_resources(key, &key_items, resources));
         }
-        nodes.extend(fold_alike(hidden_variables, options.columns));
-        nodes
+        if options.is_whole() || !options.has_plans() || hidden_variables.is_empty() {
+            return nodes;
+        }
+        fold_among(nodes, |node| hidden_variables.contains(&*node.name), options.columns)
     }
 
     /// Drops the changes of a key that an earlier block shows for the same hosts. If none would be left, all stay.

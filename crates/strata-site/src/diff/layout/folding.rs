@@ -24,9 +24,13 @@ pub(super) fn fold_alike(resources: Vec<Node>, columns: usize) -> Vec<Node> {
     fold_by(folded_within_modules, name_within_module, columns)
 }
 
-/// Folds the attributes of one resource whose changes read the same.
-pub(super) fn fold_attributes(attributes: Vec<Node>, columns: usize) -> Vec<Node> {
-    fold_by(attributes, |_| String::new(), columns)
+/// Folds the chosen variables or attributes whose changes read the same. The others keep their places.
+pub(super) fn fold_among(
+    nodes: Vec<Node>,
+    is_chosen: impl Fn(&Node) -> bool,
+    columns: usize,
+) -> Vec<Node> {
+    fold_by(nodes, |node| if is_chosen(node) { String::new() } else { node.name.clone() }, columns)
 }
 
 /// Whether the new value of a change is hidden as a whole. The lines of such changes differ only in their names.
@@ -55,7 +59,7 @@ fn name_within_module(node: &Node) -> String {
 }
 
 /// Folds the resources that have the same key, and whose changes read the same.
-fn fold_by(resources: Vec<Node>, key_of: fn(&Node) -> String, columns: usize) -> Vec<Node> {
+fn fold_by(resources: Vec<Node>, key_of: impl Fn(&Node) -> String, columns: usize) -> Vec<Node> {
     let mut nodes = Vec::new();
     for (_, alike) in group_by(resources, |node| (key_of(node), node.wording())) {
         if alike.len() < MIN_FOLDED {

@@ -12,7 +12,7 @@
 use hashbrown::HashMap;
 use strata_diagnostics::one_line;
 
-use super::folding::{fold_attributes, gets_secret};
+use super::folding::{fold_among, gets_secret};
 use super::node::{ALWAYS_CUT, Detail, Node, NodeKind};
 use super::parts::{ChangedPart, DescribeAs};
 use super::sign::Sign;
@@ -94,7 +94,7 @@ impl LayoutOptions<'_> {
         node.subjects = vec![key.clone()];
         self.add_attributes(&mut node, parts);
         if !self.is_whole() && items.iter().all(gets_secret) {
-            node.children = fold_attributes(node.children, self.columns);
+            node.children = fold_among(node.children, |_| true, self.columns);
         }
 
         // The lines of a file need no label, so they move up to the resource.
