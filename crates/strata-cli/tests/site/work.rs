@@ -458,6 +458,10 @@ fn a_used_secret_is_followed_wherever_its_use_is() {
         r#"'resource "a_database" "main" { password = var.seed }'"#,
         r#"'resource "z_database" "main" { password = var.seed }'"#,
         "'locals { password = var.seed }'",
+        r#"'resource "z_secret" "main" { plaintext_value = var.seed }'"#,
+        r#"'resource "z_parameter" "main" {' 'type = "SecureString"' 'value = var.seed' '}'"#,
+        r#"'resource "z_release" "main" {' 'set_sensitive { value = var.seed }' '}'"#,
+        r#"'resource "kubernetes_secret" "main" { data = { password = var.seed } }'"#,
     ];
     for usage in uses {
         for (old, new) in [("a ${encoded}", "b"), ("b", "a ${encoded}")] {

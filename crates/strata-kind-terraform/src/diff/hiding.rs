@@ -111,8 +111,8 @@ impl StackSecrets {
             found.filter.texts.add_declared("", &value);
             found.used.push(value);
         }
-        // A common word is followed by its origin, and an item that the old side has borrowed has the new one.
-        if found.has_common_word()
+        // The items that the old side has borrowed have the origins of the new side.
+        if found.needs_origins()
             && let Some(plan) = sides.old.own_plan()
         {
             found.add_plan(&plan, &secret_variables, settings.secrets());
@@ -133,10 +133,9 @@ impl StackSecrets {
         }
     }
 
-    /// Whether one of the used secrets is so common that another value may equal it by chance.
-    fn has_common_word(&self) -> bool {
-        let mut texts = self.used.iter().filter_map(scalar_text);
-        texts.any(|text| !is_distinctive(&text))
+    /// Whether one of the used secrets is followed by its origin.
+    fn needs_origins(&self) -> bool {
+        self.used.iter().any(|secret| origin_to_follow(secret) != Origin::NONE)
     }
 
     fn add_item(&mut self, item: &Item, secret_variables: &BTreeSet<String>, judge: &Secrets) {
@@ -199,7 +198,8 @@ impl StackSecrets {
 
     /// Like [`Self::add_used`], for a value without a mark. Also hides each of its lines wherever it appears under `name`.
     fn add_in_place(&mut self, name: &str, secret: &Value, judge: &Secrets) {
-        self.add_used(name, secret, judge);
+        // An argument has the origin of its own expression, which says nothing about the input that it comes from.
+        self.add_used(name, &secret.clone().at(Origin::NONE), judge);
         for text in secret.leaves().filter_map(|(_, leaf)| scalar_text(leaf)) {
             for secret in text.lines().map(|line| line.trim().to_owned()) {
                 let line = Some(secret.clone());
@@ -260,16 +260,23 @@ impl StackSecrets {
     }
 }
 
-/// Returns a trail that follows each value which equals a used secret.
+/// Returns the origin that a copy of a secret must have, or [`Origin::NONE`] if any will do.
 ///
-/// A common word such as `postgres` may be equal by chance, so it must also have the origin of the secret.
+/// A common word such as `postgres` may be equal by chance.
+fn origin_to_follow(secret: &Value) -> Origin {
+    match scalar_text(secret) {
+        Some(text) if !is_distinctive(&text) => secret.origin(),
+        _ => Origin::NONE,
+    }
+}
+
+/// Returns a trail that follows each value which equals a used secret.
 fn trail_of_inputs(used: &[Value]) -> SecretTrail {
     let mut secrets = HashSet::new();
     for secret in used {
         for (_, leaf) in secret.unmark_deep().0.leaves() {
             let Some(text) = scalar_text(leaf) else { continue };
-            let origin = if is_distinctive(&text) { Origin::NONE } else { leaf.origin() };
-            secrets.insert((text.into_owned(), origin));
+            secrets.insert((text.into_owned(), origin_to_follow(leaf)));
         }
     }
     let is_used = move |leaf: &Value| {
