@@ -235,6 +235,6 @@ fn data_for_a_missing_module_is_a_change_below_an_unknown_level_too() {
     ) else {
         return;
     };
-    let text = site.run("sed -i s/30/60/ data/nodes/web1.yaml; strata diff || true");
+    let text = site.diff_after(1, "sed -i s/30/60/ data/nodes/web1.yaml");
     has(first_line(&text), "gets new data for `systemd`, which is not installed");
 }
