@@ -73,9 +73,13 @@ impl Module {
         let mut values = unreached_values(new, &reached);
         values.retain(|address| !declared.by_address.contains_key(address));
         // The older version may also have values that are gone.
-        let has_all_values = [old, new].into_iter().all(|it| count_values(it) == values.len());
-        let [blocks, values] = [blocks, values].map(Arc::new);
-        Unreached { blocks, values, has_all_blocks, has_all_values }
+        let has_all_values = count_values(new) == values.len() && count_values(old) == values.len();
+        Unreached {
+            blocks: Arc::new(blocks),
+            values: Arc::new(values),
+            has_all_blocks,
+            has_all_values,
+        }
     }
 }
 

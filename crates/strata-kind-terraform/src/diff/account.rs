@@ -39,7 +39,7 @@ use super::paths::{
     CODE_SUFFIXES, TEST_SUFFIXES, aliases, has_extension, has_suffix, is_absent_submodule,
     is_incidental, is_terraform_file, is_variable_file,
 };
-use super::plan::Plan;
+use super::plan::{FileRead, Plan};
 use super::side::{EvaluatedSide, all_plans};
 use super::verdicts::{FileVerdict, FileVerdicts, check_json_encoding};
 
@@ -161,22 +161,25 @@ impl<'a> FileAccount<'a> {
     ///
     /// Its files are unknown, so a difference may have more effects than it shows.
     fn add_absent_submodules(&self, verdicts: &mut FileVerdicts) {
-        for submodule in &self.changes.absent {
+        for submodule in self.changes.absent.iter().map(Path::new) {
             if self.plans.iter().any(|plan| self.has_reached_reader(plan, submodule)) {
-                verdicts.add_gap(Gap::SUBMODULE, self.name_from_top(Path::new(submodule)));
+                verdicts.add_gap(Gap::SUBMODULE, self.name_from_top(submodule));
             }
         }
     }
 
-    fn has_reached_reader(&self, plan: &Plan, submodule: &str) -> bool {
-        if !has_path_at_or_below(&plan.looked_at, Path::new(submodule)) {
-            return false;
+    /// Whether a plan has looked into a submodule for something that the change may reach.
+    fn has_reached_reader(&self, plan: &Plan, submodule: &Path) -> bool {
+        for FileRead { paths, readers } in &plan.file_reads {
+            let is_unreached =
+                !readers.is_empty() && readers.iter().all(|reader| self.unreached.has(reader));
+            if !is_unreached && has_path_at_or_below(paths, submodule) {
+                return true;
+            }
         }
-        let readers = plan.review.readers_of(|it| it.covers(submodule, &self.changes.root));
-        // The review does not show who reads a file for Terragrunt, or through a link.
-        plan.unit.is_some()
-            || readers.is_empty()
-            || readers.iter().any(|reader| !self.unreached.has(&reader.address))
+        // Terragrunt does not record for which input it reads a file.
+        let mut of_unit = plan.unit.iter().flat_map(|unit| &unit.looked_at);
+        of_unit.any(|path| Path::new(path).starts_with(submodule))
     }
 
     /// Adds a gap for each untracked file that the stack uses.

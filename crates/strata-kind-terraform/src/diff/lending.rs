@@ -26,33 +26,49 @@ pub(super) fn plan_both(
     let OldAndNew { old: Some(old), new: Some(new) } = modules else {
         return modules.map(|module| module.map_or_default(|it| it.plan(Unreached::default())));
     };
-    let mut unreached = new.module.unreached_since(&old.module, &BTreeSet::new());
-    let lacks_blocks = way == Way::Inputs && unreached.has_all_blocks();
-    if lacks_blocks && unreached.has_all_values() {
-        return OldAndNew { old, new }
-            .map(|it| Plan { lacks_blocks, ..it.plan(unreached.clone()) });
+    let unreached = new.module.unreached_since(&old.module, &BTreeSet::new());
+    if way == Way::Inputs && unreached.has_all_blocks() {
+        return plan_without_blocks(old, new, unreached);
     }
 
-    // One side must have all values: any of them may be a secret in a changed one, or may fail.
-    let skipped = if lacks_blocks { unreached.without_values() } else { Unreached::default() };
-    let new_plan = Plan { lacks_blocks, ..new.plan(skipped) };
-    let readers = match revisions {
-        Some(revisions) if !lacks_blocks => readers_of_changed_files(new, &new_plan, revisions),
-        _ => Some(BTreeSet::new()),
-    };
-    match readers {
-        _ if is_past_limit(&new_plan) => unreached = new_plan.skipped.clone(),
-        Some(readers) if readers.is_empty() => {}
-        Some(readers) => unreached = new.module.unreached_since(&old.module, &readers),
-        None => unreached = Unreached::default(),
+    let new_plan = new.plan(Unreached::default());
+    let mut readers = Some(BTreeSet::new());
+    if let Some(revisions) = revisions {
+        readers = readers_of_changed_files(&new_plan, revisions);
     }
-    if new_plan.has_unread_code {
+    let unreached = match readers {
+        Some(readers) if readers.is_empty() => unreached,
+        Some(readers) => new.module.unreached_since(&old.module, &readers),
+        None => Unreached::default(),
+    };
+    OldAndNew { old: plan_with_borrowed(old, &new_plan, unreached), new: new_plan }
+}
+
+/// Plans only the values of both sides, because the change reaches no block.
+fn plan_without_blocks(
+    old: &mut LoadedModule,
+    new: &mut LoadedModule,
+    unreached: Unreached,
+) -> OldAndNew<Plan> {
+    // If a value differs, the new side needs all values: any of them may be a secret in that one, or may fail.
+    let skipped =
+        if unreached.has_all_values() { unreached.clone() } else { unreached.without_values() };
+    let new_plan = new.plan(skipped);
+    let plans = OldAndNew { old: plan_with_borrowed(old, &new_plan, unreached), new: new_plan };
+    plans.map(|plan| Plan { lacks_blocks: true, ..plan })
+}
+
+/// Plans the old side, which takes the items of what is `unreached` from the new plan.
+fn plan_with_borrowed(old: &mut LoadedModule, new_plan: &Plan, mut unreached: Unreached) -> Plan {
+    if is_past_limit(new_plan) {
+        unreached = new_plan.skipped.clone();
+    } else if new_plan.has_unread_code && !new_plan.skipped.has_all_values() {
         // The item `inputs` of such a unit is made of all its variables.
         unreached = unreached.without_values();
     }
-    let mut old_plan = Plan { lacks_blocks, ..old.plan(unreached) };
-    old_plan.items.extend(old_plan.skipped.items_in(&new_plan.items));
-    OldAndNew { old: old_plan, new: new_plan }
+    let mut plan = old.plan(unreached);
+    plan.items.extend(plan.skipped.items_in(&new_plan.items));
+    plan
 }
 
 /// The limit on instances counts all blocks together. So past it, even the item of an unchanged block may differ.
@@ -64,20 +80,16 @@ fn is_past_limit(plan: &Plan) -> bool {
 /// Lists the blocks and values of the new side whose functions may get other results from the old revision.
 ///
 /// Returns `None` if the review has not recorded who has looked at such a path.
-fn readers_of_changed_files(
-    new: &LoadedModule,
-    plan: &Plan,
-    revisions: &Sides,
-) -> Option<BTreeSet<String>> {
+fn readers_of_changed_files(plan: &Plan, revisions: &Sides) -> Option<BTreeSet<String>> {
     let mut addresses = BTreeSet::new();
-    for FileRead { paths, readers } in new.file_reads() {
-        if !may_differ(&paths, plan, revisions) {
+    for FileRead { paths, readers } in &plan.file_reads {
+        if !may_differ(paths, plan, revisions) {
             continue;
         }
         if readers.is_empty() {
             return None;
         }
-        addresses.extend(readers);
+        addresses.extend(readers.iter().cloned());
         // A function does not run if an argument is unknown, but it may read the file in a sketch.
         let top = &revisions.changes.root;
         let is_file = |mention: &Mention| paths.iter().any(|it| mention.covers(&it.slashed(), top));

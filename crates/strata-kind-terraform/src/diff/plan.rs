@@ -58,6 +58,8 @@ pub(crate) struct Plan {
     pub protected: BTreeMap<String, Span>,
     /// The files and directories that functions have looked at.
     pub looked_at: BTreeSet<PathBuf>,
+    /// The same paths with their readers, without those that only Terragrunt has looked at.
+    pub file_reads: Vec<FileRead>,
     /// The calls of modules from git or a registry.
     pub remote_calls: Vec<RemoteCall>,
     /// The files and variables that Terragrunt has read, if the stack is one of its units.
@@ -119,7 +121,7 @@ struct Reads {
 }
 
 /// A file or directory that functions have looked at.
-pub(super) struct FileRead {
+pub(crate) struct FileRead {
     /// Its absolute path, as written and with its links resolved.
     pub paths: BTreeSet<PathBuf>,
     /// The addresses of the blocks and values of the root module that it was for.
@@ -234,7 +236,7 @@ impl LoadedModule {
     }
 
     /// Lists what functions have looked at so far.
-    pub(super) fn file_reads(&self) -> Vec<FileRead> {
+    fn file_reads(&self) -> Vec<FileRead> {
         let mut found = Vec::new();
         for (written, readers) in &self.host.reads().readers_by_path {
             found.push(FileRead { paths: self.host.absolute([written]), readers: readers.clone() });
@@ -268,6 +270,7 @@ impl LoadedModule {
         let protected = self.module.computed_protections(&scope_with(&self.functions));
         let review = self.review();
         let directories = self.module.directories();
+        let file_reads = self.file_reads();
         let mut plan = Plan {
             items,
             review,
@@ -277,7 +280,8 @@ impl LoadedModule {
             root_directory: self.host.absolute(directories.first()),
             directories: self.host.absolute(&directories),
             loaded: self.host.absolute(&self.module.files()),
-            looked_at: self.file_reads().into_iter().flat_map(|read| read.paths).collect(),
+            looked_at: file_reads.iter().flat_map(|read| read.paths.clone()).collect(),
+            file_reads,
             remote_calls: self.module.remote_calls().to_vec(),
             has_encrypted_names: self.module.has_encrypted_names(),
             skipped,

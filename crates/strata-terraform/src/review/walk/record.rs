@@ -44,7 +44,7 @@ impl<'c> Walk<'c, '_> {
         for (name, expression) in &text.expressions {
             let at =
                 &Position { instance: digest::of((at.instance, expression.code())), ..at.clone() };
-            // A name such as `tags` in `ignore_changes` is no value, and its error needs no message.
+            // A name such as `tags` in `ignore_changes` is not a value, so skip the error message for it.
             let result = if self.run.view().resolves(&at.place, expression) {
                 self.run.evaluate(&at.place, expression)
             } else {
