@@ -462,6 +462,7 @@ fn a_used_secret_is_followed_wherever_its_use_is() {
         r#"'resource "z_parameter" "main" {' 'type = "SecureString"' 'value = var.seed' '}'"#,
         r#"'resource "z_release" "main" {' 'set_sensitive { value = var.seed }' '}'"#,
         r#"'resource "kubernetes_secret" "main" { data = { password = var.seed } }'"#,
+        r#"'resource "kubernetes_secret" "main" { data = { entry = var.seed } }'"#,
     ];
     for usage in uses {
         for (old, new) in [("a ${encoded}", "b"), ("b", "a ${encoded}")] {

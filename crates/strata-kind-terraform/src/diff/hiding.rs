@@ -199,7 +199,7 @@ impl StackSecrets {
     /// Like [`Self::add_used`], for a value without a mark. Also hides each of its lines wherever it appears under `name`.
     fn add_in_place(&mut self, name: &str, secret: &Value, judge: &Secrets) {
         // An argument has the origin of its own expression, which says nothing about the input that it comes from.
-        self.add_used(name, &secret.clone().at(Origin::NONE), judge);
+        self.add_used(name, &secret.map_leaves(|leaf| Some(leaf.clone().at(Origin::NONE))), judge);
         for text in secret.leaves().filter_map(|(_, leaf)| scalar_text(leaf)) {
             for secret in text.lines().map(|line| line.trim().to_owned()) {
                 let line = Some(secret.clone());
@@ -217,8 +217,7 @@ impl StackSecrets {
             for part in judge.in_text(leaf.as_str().unwrap_or_default()) {
                 self.filter.texts.add_guessed(part);
             }
-            let is_rare = leaf.as_str().is_some_and(is_distinctive);
-            if (path.is_empty() || is_rare) && may_be_secret(&format!("{name}.{path}"), leaf) {
+            if may_be_secret(&format!("{name}.{path}"), leaf) {
                 self.used.push(leaf.clone());
             }
         }
